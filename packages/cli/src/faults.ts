@@ -5,11 +5,17 @@ export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode]
 /** A failure that is reported in one line: what happened, and the next step. Never shown with a stack trace. */
 export class CommandError extends Error {
   readonly exitCode: ExitCode
+  /** Kafka's error code, where a broker has refused something. */
+  readonly errorCode: number | undefined
 
-  constructor(message: string, options: { readonly exitCode?: ExitCode; readonly cause?: unknown } = {}) {
+  constructor(
+    message: string,
+    options: { readonly exitCode?: ExitCode; readonly errorCode?: number; readonly cause?: unknown } = {}
+  ) {
     super(message, { cause: options.cause })
     this.name = 'CommandError'
     this.exitCode = options.exitCode ?? ExitCode.failed
+    this.errorCode = options.errorCode
   }
 }
 

@@ -10,5 +10,5 @@ export function answerText(code: number, message?: string | null): string {
 /** Throws a CommandError when `code` is an error; `what` names the request. */
 export function checked(code: number, what: string, message?: string | null): void {
   if (code === ErrorCode.NONE) return
-  throw new CommandError(`${what}: ${answerText(code, message)}`)
+  throw new CommandError(`${what}: ${answerText(code, message)}`, { errorCode: code })
 }

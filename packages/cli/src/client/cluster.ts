@@ -154,5 +154,6 @@ export class Cluster {
 
 export const unknownTopic = (name: string): CommandError =>
   new CommandError(
-    `topic ${name} does not exist; \`gregor topics list\` lists all topics, \`gregor topics create ${name}\` creates it`
+    `topic ${name} does not exist; \`gregor topics list\` lists all topics, \`gregor topics create ${name}\` creates it`,
+    { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
   )
