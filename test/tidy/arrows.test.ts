@@ -21,6 +21,12 @@ const layers = [
   'coordinator',
   'broker',
   'cli',
+  'schemas',
+  'http',
+  'registry',
+  'rest',
+  'console-api',
+  'console',
   'server',
   'simulator',
   'testing'

@@ -39,3 +39,6 @@ export {
   type TxnMarkerPorts,
   type WriteTxnMarkers
 } from './transactions/txn-marker-writer.ts'
+export type { Authorizer } from './access/authorizer.ts'
+export * as rights from './access/rights.ts'
+export type { Right } from './access/rights.ts'

@@ -1,0 +1,42 @@
+import type { Headers } from './request.ts'
+
+/** Where the body of an answer goes bit by bit. */
+export interface Output {
+  /** Resolves when there is room for more, or the client has gone. It never rejects: the request's `signal` tells the end. */
+  readonly write: (chunk: string | Uint8Array) => Promise<void>
+}
+
+/** Writes the body of an answer, which ends when it resolves. */
+export type Stream = (output: Output) => Promise<void>
+
+export interface Answer {
+  readonly status: number
+  readonly headers: Headers
+  readonly body: string | Uint8Array | Stream
+}
+
+export interface WholeAnswer extends Answer {
+  readonly body: Buffer
+}
+
+export interface AnswerOptions {
+  /** Default: 200. */
+  readonly status?: number
+  readonly headers?: Headers
+}
+
+export function content(type: string, body: Answer['body'], { status = 200, headers }: AnswerOptions = {}): Answer {
+  return { status, headers: { 'content-type': type, ...headers }, body }
+}
+
+export function json(value: unknown, options?: AnswerOptions): Answer {
+  return content('application/json', JSON.stringify(value), options)
+}
+
+export const noContent: Answer = { status: 204, headers: {}, body: '' }
+
+/** Bytes that a browser must save and never show. */
+export function download(bytes: Uint8Array, fileName: string): Answer {
+  const disposition = `attachment; filename="${fileName.replaceAll(/[^\w.-]/g, '_')}"`
+  return content('application/octet-stream', bytes, { headers: { 'content-disposition': disposition } })
+}

@@ -1,0 +1,8 @@
+export { type Right, rights } from '@gregor/broker'
+export * from './answer.ts'
+export type * from './caller.ts'
+export * from './events.ts'
+export * from './http-error.ts'
+export type * from './http-node.ts'
+export type * from './request.ts'
+export type * from './route.ts'

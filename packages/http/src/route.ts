@@ -1,0 +1,26 @@
+import type { Answer } from './answer.ts'
+import type { HttpRequest } from './request.ts'
+
+export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+
+/** A row of the table that gives dispatch, access and the reference page. */
+export interface Route {
+  readonly method: Method
+  /**
+   * As in `/topics/{topic}/configs:alter`. `{name}` takes one segment, which is decoded after the path is split. A last
+   * `{name*}` takes the rest of the path, undecoded. A fixed segment wins over a name.
+   */
+  readonly path: string
+  /** One sentence for the reference page. */
+  readonly doc: string
+  /** What the caller needs, in words: 'Write on the topic'. The handler's Kafka requests check it, or `caller.require`. */
+  readonly right: string
+  /**
+   * Who reaches the handler. `users` (default): whoever could use the Kafka port. `guests`: also those who have not logged in.
+   * `brokers`: only `askBroker`, never a request from outside.
+   */
+  readonly access?: 'users' | 'guests' | 'brokers'
+  /** It changes nothing, though its method is not GET: a read-only console may call it. */
+  readonly isReadOnly?: true
+  readonly handle: (request: HttpRequest) => Answer | Promise<Answer>
+}

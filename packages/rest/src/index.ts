@@ -1,0 +1,3 @@
+import type { Route } from '@gregor/http'
+
+export const restRoutes: readonly Route[] = []

@@ -1,0 +1,5 @@
+import { registryRoutes } from '@gregor/registry'
+import type { Route } from '@gregor/http'
+import type { Wiring } from './wiring.ts'
+
+export const routes: (wiring: Wiring) => readonly Route[] = () => registryRoutes
