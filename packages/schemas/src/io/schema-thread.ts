@@ -1,0 +1,58 @@
+import type { CompatibilityQuestion, DecodeOptions, EncodeOptions, InspectOptions, Outcome, Payload, SchemaFacts, SchemaFormat, SchemaService, SchemaSource, Verdict } from '../types.ts'
+import { BoundedWorker, type WorkerLimits } from './bounded-worker.ts'
+
+export interface SchemaTask {
+  readonly method: Exclude<keyof SchemaService, 'close'>
+  readonly args: readonly unknown[]
+}
+
+const LIMITS: WorkerLimits = { deadlineMs: 10_000, waitMs: 20_000, idleMs: 30_000, heapMb: 256 }
+
+/** The worker lies beside this file, whether that is a compiled file or the bundle. */
+const workerFile = (): URL =>
+  new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
+
+/** Does all work in a thread, so that no schema can stall the broker. The thread exists only while it is needed. */
+export class SchemaThread implements SchemaService {
+  readonly #worker: BoundedWorker<SchemaTask>
+
+  constructor(entry = workerFile(), limits: Partial<WorkerLimits> = {}) {
+    this.#worker = new BoundedWorker(entry, { ...LIMITS, ...limits })
+  }
+
+  inspect(source: SchemaSource, options?: InspectOptions): Promise<Outcome<SchemaFacts>> {
+    return this.#one({ method: 'inspect', args: [source, options] })
+  }
+
+  check(question: CompatibilityQuestion): Promise<Outcome<Verdict>> {
+    return this.#one({ method: 'check', args: [question] })
+  }
+
+  format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>> {
+    return this.#one({ method: 'format', args: [source, format] })
+  }
+
+  decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]> {
+    // A view would take the whole buffer behind it to the thread.
+    const copies = payloads.map(({ bytes, indexes }) => ({ bytes: new Uint8Array(bytes), indexes }))
+    return this.#each(payloads, { method: 'decode', args: [source, copies, options] })
+  }
+
+  encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]> {
+    return this.#each(texts, { method: 'encode', args: [source, texts, options] })
+  }
+
+  close(): Promise<void> {
+    return this.#worker.close()
+  }
+
+  async #one<Value>(task: SchemaTask): Promise<Outcome<Value>> {
+    const answer = await this.#worker.ask<Outcome<Value>>(task)
+    return answer.ok ? answer.value : answer
+  }
+
+  async #each<Value>(items: readonly unknown[], task: SchemaTask): Promise<Outcome<Value>[]> {
+    const answer = await this.#worker.ask<Outcome<Value>[]>(task)
+    return answer.ok ? answer.value : items.map(() => answer)
+  }
+}

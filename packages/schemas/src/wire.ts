@@ -1,0 +1,74 @@
+import { guidOfBytes } from './guid.ts'
+import type { Payload, SchemaType } from './types.ts'
+
+const ID_MAGIC = 0
+const ID_END = 5
+const GUID_MAGIC = 1
+const GUID_END = 17
+/** Messages are never nested this deep. */
+const INDEXES_MAX = 100
+/** No schema has as many messages as four bytes can count. */
+const VARINT_BYTES_MAX = 4
+
+/** The record headers that may name the schema in place of a prefix. */
+export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id' } as const
+
+export type SchemaTag = { readonly id: number } | { readonly guid: string }
+
+/**
+ * The schema that a key or value names. `header` is the value of its header in `schemaHeaders`, which counts first.
+ * Other data can begin like a prefix by chance.
+ */
+export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
+  const bytes = header ?? data
+  const end = endOfTag(bytes)
+  if (end === undefined) return undefined
+  if (end === GUID_END) return { guid: guidOfBytes(bytes.subarray(1, end)) }
+  return { id: (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]! }
+}
+
+/** The payload of a key or value, once the type of its schema is known. Undefined if tag or indexes are malformed. */
+export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Array | null): Payload | undefined {
+  const tagged = header ?? data
+  const end = endOfTag(tagged)
+  if (end === undefined) return undefined
+  const payload = type === 'PROTOBUF' ? readIndexes(tagged, end) : { bytes: tagged.subarray(end) }
+  return payload && header ? { ...payload, bytes: data } : payload
+}
+
+/** A key or value as serializers write it. The payload of a Protobuf schema must have indexes. */
+export function framePayload(id: number, { bytes, indexes }: Payload): Buffer {
+  const prefix = Buffer.alloc(ID_END, ID_MAGIC)
+  prefix.writeInt32BE(id, 1)
+  return Buffer.concat([prefix, Uint8Array.from(indexes === undefined ? [] : indexBytes(indexes)), bytes])
+}
+
+function endOfTag(bytes: Uint8Array): number | undefined {
+  if (bytes[0] === ID_MAGIC && bytes.length >= ID_END) return ID_END
+  return bytes[0] === GUID_MAGIC && bytes.length >= GUID_END ? GUID_END : undefined
+}
+
+function readIndexes(bytes: Uint8Array, start: number): Payload | undefined {
+  let at = start
+  /** A zigzag varint, or -1 if it is negative, too long or cut off. */
+  const next = (): number => {
+    let zigzag = 0
+    for (let length = 0; length < VARINT_BYTES_MAX && at < bytes.length; length++) {
+      const byte = bytes[at++]!
+      zigzag |= (byte & 0x7f) << (7 * length)
+      if (byte < 0x80) return zigzag % 2 === 0 ? zigzag / 2 : -1
+    }
+    return -1
+  }
+  const count = next()
+  if (count < 0 || count > INDEXES_MAX) return undefined
+  const indexes = count === 0 ? [0] : Array.from({ length: count }, next)
+  return indexes.includes(-1) ? undefined : { bytes: bytes.subarray(at), indexes }
+}
+
+function indexBytes(indexes: readonly number[]): number[] {
+  if (indexes.length === 1 && indexes[0] === 0) return [0]
+  return [indexes.length, ...indexes].flatMap((index) => varint(index * 2))
+}
+
+const varint = (value: number): number[] => (value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >>> 7)])
