@@ -12,3 +12,7 @@ export function checked(code: number, what: string, message?: string | null): vo
   if (code === ErrorCode.NONE) return
   throw new CommandError(`${what}: ${answerText(code, message)}`, { errorCode: code })
 }
+
+/** Whether a request that has failed is worth a retry: no broker answered, or its error passes. */
+export const isTemporary = ({ errorCode }: CommandError): boolean =>
+  errorCode === undefined || errorInfo(errorCode).retriable

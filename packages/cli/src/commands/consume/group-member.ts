@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util'
 import { addressText } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import {
   ConsumerGroupHeartbeatApi,
   type ConsumerGroupHeartbeatResponse
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import { answerText } from '../../client/checked.ts'
+import { answerText, isTemporary } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
@@ -30,7 +31,17 @@ const never = new AbortController().signal
 export interface Assignment {
   /** Changes when the member was removed and joined again, so that others may have read on in between. */
   readonly incarnation: number
-  readonly partitions: readonly number[]
+  /** Sorted, and without topics of which the member has no partition. */
+  readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
+}
+
+export interface MemberOptions {
+  readonly group: string
+  readonly subscription:
+    | { readonly subscribedTopicNames: readonly string[] }
+    | { readonly subscribedTopicRegex: string }
+  /** Called when `assignment` has changed. */
+  readonly onAssignment?: () => void
 }
 
 /** The identity of the member at the coordinator. */
@@ -40,19 +51,19 @@ export interface MemberIdentity {
 }
 
 /**
- * A member of a consumer group (KIP-848) that reads one topic. It sends heartbeats on its own, however long it takes to print
- * the records. `assignment` has the partitions that it is given; `own` confirms those that it reads.
+ * A member of a consumer group (KIP-848). It sends heartbeats on its own, however long it takes to deliver the records.
+ * `assignment` has the partitions that it is given; `own` confirms those that it reads.
  */
 export class GroupMember {
+  readonly id: string
   readonly #session: Session
   readonly #group: string
-  readonly #topic: { readonly name: string; readonly id: string }
-  readonly #memberId: string
+  readonly #options: MemberOptions
   #epoch = joining
-  #assignment: Assignment = { incarnation: 0, partitions: [] }
-  #owned: readonly number[] = []
+  #assignment: Assignment = { incarnation: 0, topics: [] }
+  #owned: Assignment['topics'] = []
   /** The partitions that the last heartbeat reported as owned. */
-  #toldOwned: readonly number[] | undefined
+  #toldOwned: Assignment['topics'] | undefined
   #connection: Connection | undefined
   #trouble: { readonly since: number; told: boolean } | undefined
   #failure: unknown
@@ -64,15 +75,12 @@ export class GroupMember {
   #heartbeatSoon = false
   #alarm = new AbortController()
 
-  constructor(
-    session: Session,
-    { group, topic }: { readonly group: string; readonly topic: { readonly name: string; readonly id: string } }
-  ) {
+  constructor(session: Session, options: MemberOptions) {
     this.#session = session
-    this.#group = group
-    this.#topic = topic
-    this.#memberId = session.newId()
-    session.stopping.addEventListener('abort', () => this.#wake(), { once: true })
+    this.#group = options.group
+    this.#options = options
+    this.id = session.newId()
+    session.stopping.addEventListener('abort', this.#wake, { once: true })
   }
 
   /**
@@ -86,6 +94,11 @@ export class GroupMember {
 
   get assignment(): Assignment {
     return this.#assignment
+  }
+
+  /** Asks for the assignment now, not at the next interval. */
+  hurry(): void {
+    this.#wake()
   }
 
   /** Throws the reason when the member cannot continue. */
@@ -102,9 +115,9 @@ export class GroupMember {
   }
 
   /** The member reads these partitions, and has released all others. */
-  own({ incarnation, partitions }: Assignment): void {
+  own({ incarnation, topics }: Assignment): void {
     if (incarnation !== this.#assignment.incarnation) return
-    this.#owned = partitions
+    this.#owned = topics
     this.#wake()
   }
 
@@ -131,7 +144,8 @@ export class GroupMember {
         return undefined
       }
       const patienceMs = stopping.aborted ? leaveTimeoutMs : retryMs
-      if (!said.passes || clock.monotonicMs() - since > patienceMs) throw new CommandError(`${what}: ${said.why}`)
+      if (!said.passes || clock.monotonicMs() - since > patienceMs)
+        throw new CommandError(`${what}: ${said.why}`, { errorCode: said.errorCode })
       if (said.errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
       else this.#connection = undefined
       await pause(retryPauseMs, never)
@@ -147,20 +161,25 @@ export class GroupMember {
     { readonly answer: Answer } | { readonly errorCode: number; readonly why: string; readonly passes: boolean }
   > {
     try {
-      const identity = { memberId: this.#memberId, memberEpoch: this.#epoch }
+      const identity = { memberId: this.id, memberEpoch: this.#epoch }
       const { errorCode, answer } = await request(await this.#coordinator(), identity)
       if (errorCode === ErrorCode.NONE) return { answer }
       const passes = errorInfo(errorCode).retriable || errorCode === ErrorCode.STALE_MEMBER_EPOCH
       return { errorCode, why: answerText(errorCode), passes }
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
-      return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, why: error.message, passes: true }
+      return {
+        errorCode: error.errorCode ?? ErrorCode.NETWORK_EXCEPTION,
+        why: error.message,
+        passes: isTemporary(error)
+      }
     }
   }
 
   /** Leaves, so that the others get its partitions at once. Never rejects: nothing is lost when it fails. */
   async leave(): Promise<void> {
     this.#ended = true
+    this.#session.stopping.removeEventListener('abort', this.#wake)
     this.#wake()
     await this.#living
     if (this.#epoch === joining) return
@@ -201,31 +220,29 @@ export class GroupMember {
     return delayMs
   }
 
-  #wake(): void {
+  readonly #wake = (): void => {
     this.#heartbeatSoon = true
     this.#alarm.abort()
   }
 
   /** Resolves with the time until the next one, in milliseconds. */
   async #heartbeat(): Promise<number> {
-    const { name, id } = this.#topic
     const owned = this.#owned
     const joins = this.#epoch === joining
     // After a failure there may be another coordinator, or this one may have missed a request.
     const all = joins || this.#toldOwned === undefined
     const message = {
       groupId: this.#group,
-      memberId: this.#memberId,
+      memberId: this.id,
       memberEpoch: this.#epoch,
-      ...(all ? { rebalanceTimeoutMs, subscribedTopicNames: [name] } : {}),
-      topicPartitions:
-        !all && this.#toldOwned === owned ? null : owned.length === 0 ? [] : [{ topicId: id, partitions: owned }]
+      ...(all ? { rebalanceTimeoutMs, ...this.#options.subscription } : {}),
+      topicPartitions: !all && this.#toldOwned === owned ? null : owned
     }
     let answer: ConsumerGroupHeartbeatResponse
     try {
       answer = await (await this.#coordinator()).request(ConsumerGroupHeartbeatApi, message)
     } catch (error) {
-      if (!(error instanceof CommandError) || error instanceof TooOldError) throw error
+      if (!(error instanceof CommandError) || !isTemporary(error)) throw error
       return this.#troubled(error.message)
     }
     if (answer.errorCode !== ErrorCode.NONE) return this.#refused(answer, { joins })
@@ -238,13 +255,16 @@ export class GroupMember {
 
   #takeAssignment({ assignment }: ConsumerGroupHeartbeatResponse): void {
     if (assignment === null) return
-    const { name, id } = this.#topic
-    if (assignment.topicPartitions.some(({ topicId }) => topicId !== id))
-      throw new CommandError(`topic ${name} was deleted and created again while it was read; run the command again`)
-    const partitions = assignment.topicPartitions.flatMap((topic) => topic.partitions).toSorted((a, b) => a - b)
-    const before = this.#assignment.partitions
-    const isSame = partitions.length === before.length && partitions.every((partition, at) => partition === before[at])
-    if (!isSame) this.#assignment = { ...this.#assignment, partitions }
+    const topics = assignment.topicPartitions
+      .filter(({ partitions }) => partitions.length > 0)
+      .map(({ topicId, partitions }) => ({ topicId, partitions: partitions.toSorted((a, b) => a - b) }))
+      .toSorted((a, b) => (a.topicId < b.topicId ? -1 : 1))
+    if (!isDeepStrictEqual(topics, this.#assignment.topics)) this.#assign({ ...this.#assignment, topics })
+  }
+
+  #assign(assignment: Assignment): void {
+    this.#assignment = assignment
+    this.#options.onAssignment?.()
   }
 
   #refused(
@@ -254,7 +274,7 @@ export class GroupMember {
     const why = answerText(errorCode, errorMessage)
     if (isLost(errorCode) && !joins) return this.#lost(why)
     if (errorInfo(errorCode).retriable) return this.#troubled(why)
-    throw new CommandError(`group ${this.#group} does not take this member: ${why}`)
+    throw new CommandError(`group ${this.#group} does not take this member: ${why}`, { errorCode })
   }
 
   /** The coordinator has removed the member: it was silent for too long, or did not release partitions. */
@@ -265,7 +285,7 @@ export class GroupMember {
     this.#epoch = joining
     this.#owned = []
     this.#toldOwned = undefined
-    this.#assignment = { incarnation: this.#assignment.incarnation + 1, partitions: [] }
+    this.#assign({ incarnation: this.#assignment.incarnation + 1, topics: [] })
     return 0
   }
 
@@ -289,15 +309,13 @@ export class GroupMember {
     const { cluster, pause } = this.#session
     const connection = await cluster.coordinator(this.#group, pause)
     if (!connection.served.has(ConsumerGroupHeartbeatApi.key))
-      throw new TooOldError(
-        `${addressText(connection.address)} does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0`
+      throw new CommandError(
+        `${addressText(connection.address)} does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0`,
+        { errorCode: ErrorCode.UNSUPPORTED_VERSION }
       )
     return (this.#connection = connection)
   }
 }
-
-/** The brokers do not support such groups: a retry does not help. */
-class TooOldError extends CommandError {}
 
 const isLost = (errorCode: number): boolean =>
   errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||

@@ -1,10 +1,9 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import type { FetchPosition } from '../../client/fetch.ts'
 import { partitionText } from '../../client/partitions.ts'
+import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
-import { fetchByNameMax, sendCommit } from '../groups/committed.ts'
+import { fetchCommitted, sendCommit } from '../groups/committed.ts'
 import { type Assignment, GroupMember } from './group-member.ts'
 import { type Fetched, PartitionReader } from './reader.ts'
 import type { RecordSource } from './source.ts'
@@ -41,7 +40,10 @@ export class GroupSource implements RecordSource {
   constructor(session: Session, options: GroupSourceOptions) {
     this.#session = session
     this.#options = options
-    this.#member = new GroupMember(session, options)
+    this.#member = new GroupMember(session, {
+      group: options.group,
+      subscription: { subscribedTopicNames: [options.topic.name] }
+    })
     this.#reader = new PartitionReader(session, [], options)
     this.#startOf = new Map(options.start.map((position) => [partitionText(position), position]))
   }
@@ -88,14 +90,17 @@ export class GroupSource implements RecordSource {
 
   /** Lets go of what was taken away, and begins with what was given. */
   async #follow(assignment: Assignment): Promise<void> {
-    const { name: topic } = this.#options.topic
+    const { name: topic, id } = this.#options.topic
+    if (assignment.topics.some(({ topicId }) => topicId !== id))
+      throw new CommandError(`topic ${topic} was deleted and created again while it was read; run the command again`)
+    const partitions = assignment.topics[0]?.partitions ?? []
     const before = this.#current
     if (before !== undefined && before.incarnation !== assignment.incarnation) {
       this.#moved.clear()
       this.#noted.clear()
       this.#reader.remove(this.#reader.positions)
     }
-    const wanted = new Set(assignment.partitions)
+    const wanted = new Set(partitions)
     const taken = this.#reader.positions.filter(({ partition }) => !wanted.has(partition))
     if (taken.length > 0) {
       await this.#commit()
@@ -103,7 +108,7 @@ export class GroupSource implements RecordSource {
       for (const place of taken) this.#noted.delete(partitionText(place))
     }
     const has = new Set(this.#reader.positions.map(({ partition }) => partition))
-    const given = assignment.partitions.filter((partition) => !has.has(partition))
+    const given = partitions.filter((partition) => !has.has(partition))
     const committed = await this.#committed(given, assignment)
     if (committed === undefined) return
     const goesOn = Array.from(committed, ([partition, offset]) => ({ topic, partition, offset }))
@@ -114,7 +119,7 @@ export class GroupSource implements RecordSource {
     this.#reader.add([...goesOn, ...begins])
     this.#member.own(assignment)
     this.#current = assignment
-    this.#tell(before, assignment)
+    this.#tell(before, partitions)
   }
 
   /** Where to begin without a committed offset; partitions added since the start are read from their beginning. */
@@ -135,18 +140,11 @@ export class GroupSource implements RecordSource {
     const { group, topic } = this.#options
     const what = `cannot read the offsets of group ${group}`
     return this.#member.ask({ what, incarnation }, async (connection, identity) => {
-      const topics = [{ name: topic.name, topicId: ZERO_TOPIC_ID, partitionIndexes }]
-      const { groups } = await connection.request(
-        OffsetFetchApi,
-        { groups: [{ groupId: group, ...identity, topics }], requireStable: true },
-        { min: fetchByNameMax, max: fetchByNameMax }
-      )
-      const partitions = groups[0]?.topics.flatMap((answer) => answer.partitions) ?? []
-      const codes = [groups[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, ...partitions.map((of) => of.errorCode)]
-      const known = partitions.filter(({ committedOffset }) => committedOffset >= 0)
+      const partitions = partitionIndexes.map((partition) => ({ topic: topic.name, partition }))
+      const { errorCode, offsets } = await fetchCommitted(connection, group, { partitions, identity })
       return {
-        errorCode: codes.find((code) => code !== ErrorCode.NONE) ?? ErrorCode.NONE,
-        answer: new Map(known.map(({ partitionIndex, committedOffset }) => [partitionIndex, committedOffset]))
+        errorCode,
+        answer: new Map(offsets.map(({ partition, offset }) => [partition, offset]))
       }
     })
   }
@@ -170,7 +168,7 @@ export class GroupSource implements RecordSource {
   }
 
   /** Reports later changes, which explain why records stop or others arrive. */
-  #tell(before: Assignment | undefined, { partitions }: Assignment): void {
+  #tell(before: Assignment | undefined, partitions: readonly number[]): void {
     const { group, topic } = this.#options
     const { remark } = this.#session
     if (partitions.length === 0)

@@ -1,5 +1,4 @@
-import { ErrorCode } from '@gregor/protocol'
-import { answerText } from '../../client/checked.ts'
+import { checked } from '../../client/checked.ts'
 import type { FetchPosition } from '../../client/fetch.ts'
 import { listOffsets, logPlace } from '../../client/offsets.ts'
 import { type TopicPartition, partitionText } from '../../client/partitions.ts'
@@ -19,10 +18,20 @@ export async function startOffsets(
   isolation: Isolation = {}
 ): Promise<FetchPosition[]> {
   if (/^\d{1,9}$/.test(from)) return partitions.map((partition) => ({ ...partition, offset: Number(from) }))
-  if (from === 'beginning') return found(partitions, await listOffsets(cluster, partitions, logPlace.earliest))
+  const timestamp = from === 'beginning' ? logPlace.earliest : from === 'end' ? logPlace.latest : parseTime(from)
+  return offsetsAt(cluster, partitions, timestamp, isolation)
+}
+
+/** The offset in each partition for a timestamp or a `logPlace`. */
+export async function offsetsAt(
+  cluster: Session['cluster'],
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+  isolation: Isolation = {}
+): Promise<FetchPosition[]> {
+  if (timestamp < 0) return found(partitions, await listOffsets(cluster, partitions, timestamp, isolation))
   const ends = await endOffsets(cluster, partitions, isolation)
-  if (from === 'end') return ends
-  const offsets = found(partitions, await listOffsets(cluster, partitions, parseTime(from)))
+  const offsets = found(partitions, await listOffsets(cluster, partitions, timestamp))
   // No record has this timestamp or a later one: start at the end.
   return offsets.map((position, index) => (position.offset < 0 ? ends[index]! : position))
 }
@@ -45,7 +54,7 @@ export function found(
     const name = partitionText({ topic, partition })
     const answer = answers.get(name)
     if (answer === undefined) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
-    if (answer.errorCode !== ErrorCode.NONE) throw new CommandError(`${name}: ${answerText(answer.errorCode)}`)
+    checked(answer.errorCode, name)
     return { topic, partition, offset: answer.offset }
   })
 }

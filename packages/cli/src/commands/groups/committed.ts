@@ -10,11 +10,12 @@ import { CommandError } from '../../faults.ts'
 /** The newest versions with topic names; later ones have ids. */
 export const fetchByNameMax = 9
 const commitByNameMax = 9
-/** The generation of a commit from outside the group. */
-const noGeneration = -1
+/** The identity in a commit from outside the group. */
+export const noMember = { memberId: '', generationIdOrMemberEpoch: -1 }
 
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number
+  readonly metadata?: string
 }
 
 /** All committed offsets of a group. */
@@ -38,21 +39,57 @@ export async function committedOffsets(coordinator: Connection, group: string): 
     .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
 }
 
+/** The committed offsets of those partitions that have one, and the first error. Offsets in open transactions are an error. */
+export async function fetchCommitted(
+  coordinator: Connection,
+  group: string,
+  wanted: {
+    readonly partitions: readonly TopicPartition[]
+    readonly identity?: { readonly memberId: string; readonly memberEpoch: number }
+  }
+): Promise<{ readonly errorCode: number; readonly offsets: readonly CommittedOffset[] }> {
+  const topics = byTopic(wanted.partitions).map(({ name, items }) => ({
+    name,
+    topicId: ZERO_TOPIC_ID,
+    partitionIndexes: items.map(({ partition }) => partition)
+  }))
+  const { groups } = await coordinator.request(
+    OffsetFetchApi,
+    { groups: [{ groupId: group, ...wanted.identity, topics }], requireStable: true },
+    { min: fetchByNameMax, max: fetchByNameMax }
+  )
+  const found = groups[0]?.topics.flatMap(({ name, partitions }) => partitions.map((of) => ({ name, ...of }))) ?? []
+  const codes = [groups[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, ...found.map(({ errorCode }) => errorCode)]
+  return {
+    errorCode: codes.find((code) => code !== ErrorCode.NONE) ?? ErrorCode.NONE,
+    offsets: found
+      .filter(({ committedOffset }) => committedOffset >= 0)
+      .map(({ name, partitionIndex, committedOffset, metadata }) => ({
+        topic: name,
+        partition: partitionIndex,
+        offset: committedOffset,
+        metadata: metadata ?? ''
+      }))
+  }
+}
+
 /** Commits for a group without members; throws a CommandError that names the refused partitions and the reason. */
 export async function commitOffsets(
   coordinator: Connection,
   group: string,
   offsets: readonly CommittedOffset[]
 ): Promise<void> {
-  const identity = { memberId: '', generationIdOrMemberEpoch: noGeneration }
-  const refused = await sendCommit(coordinator, group, { offsets, identity })
+  const refused = await sendCommit(coordinator, group, { offsets, identity: noMember })
   const first = refused[0]
   if (first === undefined) return
   const why =
     first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
       ? 'the group has members: stop its consumers first'
       : answerText(first.errorCode)
-  throw new CommandError(`cannot commit offsets of group ${group} for ${refused.map(partitionText).join(', ')}: ${why}`)
+  throw new CommandError(
+    `cannot commit offsets of group ${group} for ${refused.map(partitionText).join(', ')}: ${why}`,
+    { errorCode: first.errorCode }
+  )
 }
 
 /** Commits in the name of a member or without one; resolves with the refused partitions. */
@@ -75,10 +112,10 @@ export async function sendCommit(
       topics: byTopic(offsets).map(({ name, items }) => ({
         name,
         topicId: ZERO_TOPIC_ID,
-        partitions: items.map(({ partition, offset }) => ({
+        partitions: items.map(({ partition, offset, metadata = '' }) => ({
           partitionIndex: partition,
           committedOffset: offset,
-          committedMetadata: ''
+          committedMetadata: metadata
         }))
       }))
     },

@@ -1,29 +1,13 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
-import { BatchBuilder, type CompressionCodec, ErrorCode, errorInfo, prepareZstd, recordsOf } from '@gregor/protocol'
-import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
-import { type PartitionProduceResponse, ProduceApi } from '@gregor/protocol/messages/produce'
-import { answerText, checked } from '../../client/checked.ts'
-import { leadersOf } from '../../client/leaders.ts'
-import { partitionText } from '../../client/partitions.ts'
-import { CommandError } from '../../faults.ts'
+import { BatchBuilder, type CompressionCodec, ErrorCode, prepareZstd, recordsOf } from '@gregor/protocol'
 import type { Session } from '../../session.ts'
+import { BatchSender, type Producer, RefusedError } from './batch-sender.ts'
 
-/** The newest version with topic names; later ones have ids. */
-const produceByNameMax = 12
-/** How long a leader may wait for all in-sync replicas. */
-const replicationMs = 10_000
 /** How long a partition may be without an available leader. */
 const retryMs = 30_000
-const retryPauseMs = 100
 
 export interface WriterOptions {
   readonly acks: -1 | 0 | 1
   readonly compression: CompressionCodec
-}
-
-interface Producer {
-  readonly producerId: number
-  readonly producerEpoch: number
 }
 
 /**
@@ -31,19 +15,16 @@ interface Producer {
  * partition may be under way, since the log takes them in their order only.
  */
 export class PartitionWriter {
-  readonly #session: Session
-  readonly #topic: string
+  readonly #sender: BatchSender
   readonly #options: WriterOptions
   /** The sequence of the next batch of each partition, and the result of the one before. */
   readonly #partitions = new Map<number, { sequence: number; last: Promise<unknown> }>()
   /** Partitions whose logs know the producer. To a new one they would allow any sequence. */
   readonly #introduced = new Set<number>()
-  #leaders: ReturnType<typeof leadersOf> | undefined
   #producer: Promise<Producer> | undefined
 
   constructor(session: Session, topic: string, options: WriterOptions) {
-    this.#session = session
-    this.#topic = topic
+    this.#sender = new BatchSender(session, topic, { acks: options.acks, retryMs })
     this.#options = options
   }
 
@@ -66,18 +47,19 @@ export class PartitionWriter {
       return this.#write(partition, next)
     }
     // The leader refuses it if one before it is missing.
-    const early = await this.#send(partition, await this.#build(next)).catch(() => 'refused')
+    const early = await this.#sender.send(partition, await this.#build(next)).catch(() => 'refused')
     await earlier
     return typeof early === 'string' ? this.#write(partition, next) : early.baseOffset
   }
 
   async #write(partition: number, { batch, sequence }: NextBatch): Promise<number | undefined> {
     try {
-      const offset = await this.#sendUntilTaken(partition, await this.#build({ batch, sequence }))
+      const { baseOffset } = await this.#sender.sendUntilTaken(partition, await this.#build({ batch, sequence }))
       this.#introduced.add(partition)
-      return offset
+      return this.#options.acks === 0 ? undefined : baseOffset
     } catch (error) {
-      if (!(error instanceof TooLargeError) || batch.count === 1) throw error
+      const isTooLarge = error instanceof RefusedError && error.errorCode === ErrorCode.MESSAGE_TOO_LARGE
+      if (!isTooLarge || batch.count === 1) throw error
     }
     const [first, second] = halvesOf(batch)
     const offset = await this.#write(partition, { batch: first, sequence })
@@ -90,79 +72,11 @@ export class PartitionWriter {
     return batch.build({ compression: this.#options.compression, ...(await this.#identity(sequence)) })
   }
 
-  async #sendUntilTaken(partition: number, batch: Buffer): Promise<number | undefined> {
-    const { clock, pause } = this.#session
-    const deadline = clock.monotonicMs() + retryMs
-    for (;;) {
-      const refusal = await this.#send(partition, batch)
-      if (typeof refusal !== 'string') return refusal.baseOffset
-      if (clock.monotonicMs() > deadline)
-        throw new CommandError(`${this.#nameOf(partition)} cannot be written: ${refusal}`)
-      await pause(retryPauseMs)
-    }
-  }
-
   async #identity(baseSequence: number): Promise<object> {
     if (this.#options.acks !== -1) return {}
     // Partitions are written in parallel by one producer.
-    this.#producer ??= this.#newProducer()
+    this.#producer ??= this.#sender.newProducer()
     return { ...(await this.#producer), baseSequence }
-  }
-
-  async #newProducer(): Promise<Producer> {
-    const { cluster, clock, pause } = this.#session
-    const deadline = clock.monotonicMs() + retryMs
-    for (;;) {
-      const connection = await cluster.any()
-      const answer = await connection.request(InitProducerIdApi, { transactionalId: null, transactionTimeoutMs: 0 })
-      // A broker that has just started, or whose controller is down, may have no ids for a moment.
-      const mayTryAgain = errorInfo(answer.errorCode).retriable && clock.monotonicMs() <= deadline
-      if (!mayTryAgain) {
-        checked(answer.errorCode, 'cannot get a producer id')
-        return { producerId: answer.producerId, producerEpoch: answer.producerEpoch }
-      }
-      await pause(retryPauseMs)
-    }
-  }
-
-  /** One attempt: returns the offset of the batch, or the reason for a retry. Throws final errors. */
-  async #send(partition: number, batch: Buffer): Promise<Written | string> {
-    this.#leaders ??= leadersOf(this.#session.cluster, [{ topic: this.#topic, partition }])
-    const leader = (await this.#leaders).get(this.#nameOf(partition))
-    const outcome = await this.#sendTo(leader, partition, batch)
-    // Another broker may lead now.
-    if (typeof outcome === 'string') this.#leaders = undefined
-    return outcome
-  }
-
-  async #sendTo(leader: number | undefined, partition: number, batch: Buffer): Promise<Written | string> {
-    const { cluster } = this.#session
-    const place = this.#nameOf(partition)
-    if (leader === undefined) return `it has no leader; \`gregor why ${place}\` shows the reason`
-    const { acks } = this.#options
-    const message = {
-      acks,
-      timeoutMs: replicationMs,
-      topicData: [{ name: this.#topic, topicId: ZERO_TOPIC_ID, partitionData: [{ index: partition, records: batch }] }]
-    }
-    try {
-      const connection = await cluster.broker(leader)
-      if (acks === 0) {
-        await connection.send(ProduceApi, message, { max: produceByNameMax })
-        return { baseOffset: undefined }
-      }
-      const range = { max: produceByNameMax, extraMs: replicationMs }
-      const { responses } = await connection.request(ProduceApi, message, range)
-      return answerOf(place, responses[0]?.partitionResponses[0])
-    } catch (error) {
-      // Without a producer id a retry could duplicate the batch.
-      if (error instanceof CommandError && acks === -1 && !(error instanceof RefusedError)) return error.message
-      throw error
-    }
-  }
-
-  #nameOf(partition: number): string {
-    return partitionText({ topic: this.#topic, partition })
   }
 }
 
@@ -171,30 +85,9 @@ interface NextBatch {
   readonly sequence: number
 }
 
-interface Written {
-  /** Undefined with acks=0. */
-  readonly baseOffset: number | undefined
-}
-
 function halvesOf(batch: BatchBuilder): readonly [BatchBuilder, BatchBuilder] {
   const halves = [new BatchBuilder(), new BatchBuilder()] as const
   const records = recordsOf(batch.build(), { decompressedBytesMax: batch.bytes })
   for (const record of records) halves[record.offset < batch.count >>> 1 ? 0 : 1].add(record)
   return halves
-}
-
-/** The leader refused the batch for good. */
-class RefusedError extends CommandError {}
-
-/** The batch is too large for the topic. */
-class TooLargeError extends RefusedError {}
-
-function answerOf(place: string, answer: PartitionProduceResponse | undefined): Written | string {
-  if (answer === undefined) throw new RefusedError(`${place}: the broker did not report a result for the records`)
-  const { errorCode, errorMessage, baseOffset } = answer
-  if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return { baseOffset }
-  const said = answerText(errorCode, errorMessage)
-  if (errorInfo(errorCode).retriable && errorCode !== ErrorCode.CORRUPT_MESSAGE) return said
-  const Refusal = errorCode === ErrorCode.MESSAGE_TOO_LARGE ? TooLargeError : RefusedError
-  throw new Refusal(`${place} refused the records: ${said}`)
 }

@@ -68,7 +68,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
     stopping: stop.signal,
     remark: (line: string) => void remarks.push(line)
   } as unknown as Session
-  const member = new GroupMember(session, { group: 'shop', topic })
+  const member = new GroupMember(session, { group: 'shop', subscription: { subscribedTopicNames: [topic.name] } })
   /** The process does nothing for a minute. */
   const suspend = () => {
     nowMs += 60_000
@@ -84,7 +84,7 @@ describe('a member of a group', () => {
   test('joins with all about itself, then says only what is new, and leaves', async () => {
     const { member, beats, remarks } = scripted([{ epoch: 3, partitions: [1, 0] }, { epoch: 3 }])
     await member.join()
-    expect(member.assignment).toEqual({ incarnation: 0, partitions: [0, 1] })
+    expect(member.assignment).toEqual({ incarnation: 0, topics: [{ topicId: topic.id, partitions: [0, 1] }] })
     member.own(member.assignment)
     await settled()
     await member.leave()
@@ -137,7 +137,7 @@ describe('a member of a group', () => {
     await member.join()
     member.own(member.assignment)
     await settled()
-    expect(member.assignment).toEqual({ incarnation: 1, partitions: [0] })
+    expect(member.assignment).toEqual({ incarnation: 1, topics: [{ topicId: topic.id, partitions: [0] }] })
     expect(beats[2]).toMatchObject({ memberEpoch: 0, topicPartitions: [] })
     expect(remarks).toEqual([
       'group shop has removed this member: Its session has ended (FENCED_MEMBER_EPOCH); joining again, records since its last commit may be repeated'
@@ -157,13 +157,13 @@ describe('a member of a group', () => {
     await member.join()
     await settled()
     await member.awake()
-    expect(member.assignment).toEqual({ incarnation: 0, partitions: [0] })
+    expect(member.assignment).toEqual({ incarnation: 0, topics: [{ topicId: topic.id, partitions: [0] }] })
     suspend()
     // Overdue timers come first, and then what has arrived meanwhile.
     for (let times = 0; times < 2; times++) await new Promise<void>((resolve) => process.nextTick(resolve))
     expect(member.assignment.incarnation).toBe(0)
     await member.awake()
-    expect(member.assignment).toEqual({ incarnation: 1, partitions: [] })
+    expect(member.assignment).toEqual({ incarnation: 1, topics: [] })
     await member.leave()
   })
 
