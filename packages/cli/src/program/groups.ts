@@ -31,6 +31,12 @@ export function addGroups(program: Command): void {
     .option('--to-latest', 'to the end')
     .option('--to-offset <offset>', 'to this offset, or the nearest available one', wholeNumber())
     .option('--to-datetime <time>', 'to the first record at or after this time (ISO 8601; UTC without a zone)')
+    .option(
+      '--shift-by <count>',
+      'forward by this many offsets, or back if negative',
+      wholeNumber({ min: -Number.MAX_SAFE_INTEGER })
+    )
+    .option('--from-group <group>', 'to the offsets of another group; --all-topics takes all that it has')
     .option('--execute', 'set the offsets')
     .action((group: string, options: ClusterOptions & ResetOptions) =>
       onCluster(options, async (session) =>

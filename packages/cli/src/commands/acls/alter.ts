@@ -3,6 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { DeleteAclsApi } from '@gregor/protocol/messages/delete-acls'
 import { checked } from '../../client/checked.ts'
+import type { Cluster } from '../../client/cluster.ts'
 import { CommandError } from '../../faults.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
@@ -24,6 +25,11 @@ export async function addAcls(
   options: AclOptions
 ): Promise<Report> {
   const acls = aclsOf(principal, operations, options)
+  await createAcls(cluster, acls)
+  return { json: { added: acls.map(aclJson) }, text: `added:\n${aclTable(acls)}` }
+}
+
+export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
   const connection = await cluster.any()
   const { results } = await connection.request(CreateAclsApi, {
     creations: acls.map(({ patternType: resourcePatternType, permission: permissionType, ...acl }) => ({
@@ -33,7 +39,6 @@ export async function addAcls(
     }))
   })
   for (const { errorCode, errorMessage } of results) checkedChange(errorCode, 'the ACLs were not added', errorMessage)
-  return { json: { added: acls.map(aclJson) }, text: `added:\n${aclTable(acls)}` }
 }
 
 /** `gregor acls remove`. */
@@ -43,7 +48,13 @@ export async function removeAcls(
   operations: readonly string[],
   options: AclOptions
 ): Promise<Report> {
-  const acls = aclsOf(principal, operations, options)
+  const removed = await deleteAcls(cluster, aclsOf(principal, operations, options))
+  if (removed.length === 0) throw new CommandError('there is no such ACL; `gregor acls list` lists all')
+  return { json: { removed: removed.map(aclJson) }, text: `removed:\n${aclTable(removed)}` }
+}
+
+/** Resolves with those that were there. */
+export async function deleteAcls(cluster: Cluster, acls: readonly Acl[]): Promise<Acl[]> {
   const connection = await cluster.any()
   const { filterResults } = await connection.request(DeleteAclsApi, { filters: acls.map(askedAcls) })
   const removed: Acl[] = []
@@ -51,8 +62,7 @@ export async function removeAcls(
     checkedChange(errorCode, 'the ACLs were not removed', errorMessage)
     if (matchingAcls.length > 0) removed.push(acls[index]!)
   }
-  if (removed.length === 0) throw new CommandError('there is no such ACL; `gregor acls list` lists all')
-  return { json: { removed: removed.map(aclJson) }, text: `removed:\n${aclTable(removed)}` }
+  return removed
 }
 
 function checkedChange(errorCode: number, what: string, message: string | null): void {

@@ -52,7 +52,7 @@ async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<str
   return new Map([...found.values()].flat().map(({ name, value }) => [name, value]))
 }
 
-function reasonOf({ rule }: AclDecision): string {
+export function reasonOf({ rule }: AclDecision): string {
   switch (rule) {
     case 'super user':
       return `It is one of ${superUsers}.`

@@ -1,7 +1,7 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
-import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
 import { answerText, checked } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
 import { type TopicPartition, byTopic, partitionText } from '../../client/partitions.ts'
@@ -18,16 +18,32 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata?: string
 }
 
+/** By `partitionText`. */
+export const offsetsByPartition = (offsets: readonly CommittedOffset[]): ReadonlyMap<string, number> =>
+  new Map(offsets.map((committed) => [partitionText(committed), committed.offset]))
+
 /** All committed offsets of a group. */
 export async function committedOffsets(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
+  const [answer] = await offsetsOfGroups(coordinator, [group])
+  checked(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
+  return answer!.offsets
+}
+
+/** All committed offsets of several groups of one coordinator, in one request. */
+export async function offsetsOfGroups(
+  coordinator: Connection,
+  ids: readonly string[]
+): Promise<{ readonly group: string; readonly errorCode: number; readonly offsets: CommittedOffset[] }[]> {
   const { groups } = await coordinator.request(
     OffsetFetchApi,
-    { groups: [{ groupId: group, topics: null }] },
+    { groups: ids.map((groupId) => ({ groupId, topics: null })) },
     { min: 8, max: fetchByNameMax }
   )
-  const answer = groups[0]
-  checked(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
-  return answer!.topics
+  return groups.map((answer) => ({ group: answer.groupId, errorCode: answer.errorCode, offsets: offsetsIn(answer) }))
+}
+
+function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
+  return topics
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset }) => ({
         topic: name,

@@ -1,3 +1,4 @@
+import { partitionText } from '../../client/partitions.ts'
 import type { Session } from '../../session.ts'
 import { count, list, table } from '../../format/table.ts'
 import { duration } from '../../format/units.ts'
@@ -29,37 +30,25 @@ async function describeGroup({ cluster, clock, pause }: Session, id: string): Pr
   const coordinator = await cluster.coordinator(id, pause)
   const state = await groupState(coordinator, id)
   const lags = await lagOf(cluster, clock, await committedOffsets(coordinator, id))
-  const partitions = [
-    ...lags.map((lag) => withMember(lag, state.members)),
-    ...withoutOffsets(state.members, lags)
-  ].toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  const partitions = withMembers(lags, state.members)
   return { ...state, partitions, totalLag: lags.reduce((sum, { lag }) => sum + (lag ?? 0), 0) }
 }
 
-const has = (member: GroupMember, topic: string, partition: number): boolean =>
-  member.assignment.some((assigned) => assigned.topic === topic && assigned.partitions.includes(partition))
+const withoutOffset = { committedOffset: null, endOffset: null, stableOffset: null, lag: null, lagSeconds: null }
 
-function withMember(lag: PartitionLag, members: readonly GroupMember[]): DescribedPartition {
-  return { ...lag, member: members.find((member) => has(member, lag.topic, lag.partition))?.id ?? null }
-}
-
-/** Assigned partitions without a committed offset. */
-function withoutOffsets(members: readonly GroupMember[], lags: readonly PartitionLag[]): DescribedPartition[] {
-  return members.flatMap(({ id, assignment }) =>
-    assignment.flatMap(({ topic, partitions }) =>
-      partitions
-        .filter((partition) => !lags.some((lag) => lag.topic === topic && lag.partition === partition))
-        .map((partition) => ({
-          topic,
-          partition,
-          committedOffset: null,
-          endOffset: null,
-          stableOffset: null,
-          lag: null,
-          lagSeconds: null,
-          member: id
-        }))
-    )
+/** The partitions in which a group has an offset or a member, in order. */
+export function withMembers(lags: readonly PartitionLag[], members: readonly GroupMember[]): DescribedPartition[] {
+  const described = new Map<string, DescribedPartition>(
+    lags.map((lag) => [partitionText(lag), { ...lag, member: null }])
+  )
+  for (const { id, assignment } of members)
+    for (const { topic, partitions } of assignment)
+      for (const partition of partitions) {
+        const name = partitionText({ topic, partition })
+        described.set(name, { topic, partition, ...withoutOffset, ...described.get(name), member: id })
+      }
+  return [...described.values()].toSorted((a, b) =>
+    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
   )
 }
 

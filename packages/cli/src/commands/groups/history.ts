@@ -29,6 +29,8 @@ export interface GroupHistory {
   /** The coordinator remembers nothing before this time. */
   readonly sinceMs: number
   readonly events: readonly GroupEvent[]
+  /** When each member last gave a sign of life. Earlier versions do not tell it. */
+  readonly members?: readonly { readonly member: string; readonly heardAtMs: number }[]
 }
 
 /** `gregor groups describe GROUP... --history`. */

@@ -1,11 +1,11 @@
 import type { Clock } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import { atLeaders } from '../../client/at-leaders.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { fetchRecords } from '../../client/fetch.ts'
-import { byLeader, leadersOf } from '../../client/leaders.ts'
 import { listOffsets, logPlace, type OffsetAnswer } from '../../client/offsets.ts'
-import { partitionText } from '../../client/partitions.ts'
+import { type TopicPartition, partitionText } from '../../client/partitions.ts'
 import type { CommittedOffset } from './committed.ts'
+import { firstTimestamp, recordsAt } from './records-at.ts'
 
 export interface PartitionLag {
   readonly topic: string
@@ -29,48 +29,65 @@ export async function lagOf(
   clock: Clock,
   committed: readonly CommittedOffset[]
 ): Promise<PartitionLag[]> {
-  const stable = await listOffsets(cluster, committed, logPlace.latest, { readCommitted: true })
-  const ends = await listOffsets(cluster, committed, logPlace.latest)
-  const lags = committed.map(({ topic, partition, offset }) => {
-    const endOffset = known(ends.get(partitionText({ topic, partition })))
-    const stableOffset = known(stable.get(partitionText({ topic, partition })))
-    const lag = stableOffset === null ? null : Math.max(0, stableOffset - offset)
-    return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag }
+  const ends = await logEnds(cluster, committed)
+  const lags = committed.map((offset) => lagInRecords(offset, ends))
+  const times = await unreadTimes(cluster, lags.filter(isBehind))
+  return lags.map((lag) => withSeconds(lag, times.get(positionText(lag)), clock.wallMs()))
+}
+
+/** By `partitionText`. */
+export type LogEnds = ReadonlyMap<string, Pick<PartitionLag, 'endOffset' | 'stableOffset'>>
+
+/** Asks each leader twice, however often a partition is named. The ends of a leader that does not answer are null. */
+export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
+  const ends = new Map<string, Pick<PartitionLag, 'endOffset' | 'stableOffset'>>()
+  const distinct = new Map(partitions.map((partition) => [partitionText(partition), partition]))
+  await atLeaders(cluster, [...distinct.values()], async (_, led) => {
+    // In this order, a record that arrives in between does not look like an open transaction.
+    const latest = await listOffsets(cluster, led, logPlace.latest)
+    const stable = await listOffsets(cluster, led, logPlace.latest, { readCommitted: true })
+    for (const [name, answer] of latest) {
+      const [end, stableOffset] = [known(answer), known(stable.get(name))]
+      ends.set(name, { endOffset: end === null ? null : Math.max(end, stableOffset ?? 0), stableOffset })
+    }
   })
-  const behind = lags.filter(({ lag }) => lag !== null && lag > 0)
-  const oldest = await oldestUnread(
-    cluster,
-    behind.map(({ topic, partition, committedOffset }) => ({ topic, partition, offset: committedOffset }))
-  )
-  return lags.map((partition) => {
-    if (partition.lag === 0) return { ...partition, lagSeconds: 0 }
-    const timestamp = oldest.get(partitionText(partition))
-    const lagSeconds = timestamp === undefined ? null : Math.max(0, Math.round((clock.wallMs() - timestamp) / 1000))
-    return { ...partition, lagSeconds }
-  })
+  return ends
 }
 
 const known = (answer: OffsetAnswer | undefined): number | null =>
   answer === undefined || answer.errorCode !== ErrorCode.NONE ? null : answer.offset
 
-/** Timestamps of the first record at or after each offset. Reads one batch of each partition. */
-async function oldestUnread(
+export function lagInRecords({ topic, partition, offset }: CommittedOffset, ends: LogEnds): PartitionLag {
+  const { endOffset = null, stableOffset = null } = ends.get(partitionText({ topic, partition })) ?? {}
+  const lag = stableOffset === null ? null : Math.max(0, stableOffset - offset)
+  return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
+}
+
+export const isBehind = ({ lag }: PartitionLag): boolean => lag !== null && lag > 0
+
+export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`
+
+export function withSeconds(lag: PartitionLag, unreadAtMs: number | undefined, nowMs: number): PartitionLag {
+  if (unreadAtMs === undefined || !isBehind(lag)) return lag
+  return { ...lag, lagSeconds: Math.max(0, Math.round((nowMs - unreadAtMs) / 1000)) }
+}
+
+/**
+ * The timestamp of the oldest unread record by `positionText`; infinity where only markers of transactions are unread. Reads one
+ * batch for each.
+ */
+export async function unreadTimes(
   cluster: Cluster,
-  offsets: readonly CommittedOffset[]
+  lags: readonly PartitionLag[]
 ): Promise<ReadonlyMap<string, number>> {
-  const timestamps = new Map<string, number>()
-  if (offsets.length === 0) return timestamps
-  const groups = byLeader(offsets, await leadersOf(cluster, offsets))
-  await Promise.all(
-    Array.from(groups, async ([leader, positions]) => {
-      const connection = await cluster.broker(leader)
-      // One partition at a time: in a fetch of several, only the first may return a batch larger than the limit.
-      for (const position of positions) {
-        const [fetched] = await fetchRecords(connection, [position], { waitMs: 0, bytesMax: 1024 })
-        const [first] = fetched?.records ?? []
-        if (first !== undefined && first.timestamp >= 0) timestamps.set(partitionText(position), first.timestamp)
-      }
-    })
-  )
-  return timestamps
+  const times = new Map<string, number>()
+  await atLeaders(cluster, lags, async (leader, led) => {
+    for (const lag of led) {
+      const records = await recordsAt(leader, { ...lag, offset: lag.committedOffset })
+      if (records === undefined) continue
+      const timestamp = records === 'end' ? Infinity : firstTimestamp(records)
+      if (timestamp >= 0) times.set(positionText(lag), timestamp)
+    }
+  })
+  return times
 }

@@ -1,12 +1,12 @@
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
+import { atBrokers } from '../../client/at-brokers.ts'
 import { checked } from '../../client/checked.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { CommandError } from '../../faults.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 
-interface ListedGroup {
+export interface ListedGroup {
   readonly id: string
   readonly state: string
   readonly type: string
@@ -17,13 +17,8 @@ interface ListedGroup {
 
 /** `gregor groups list`. Fails when a coordinator does not answer, and names it. */
 export async function listGroups({ cluster, remark }: Session): Promise<Report> {
-  const brokers = [...(await cluster.brokers()).keys()]
-  const answers = await Promise.all(brokers.map((id) => groupsOf(cluster, id)))
-  const groups = answers
-    .flatMap((answer) => (answer instanceof CommandError ? [] : answer))
-    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
-  const failures = answers.filter((answer) => answer instanceof CommandError)
-  for (const { message } of failures) remark(`groups are missing: ${message}`)
+  const { groups, missing } = await allGroups(cluster)
+  for (const message of missing) remark(`groups are missing: ${message}`)
   const rows = groups.map(({ id, state, type, protocolType, coordinator }) => [
     id,
     state,
@@ -32,27 +27,28 @@ export async function listGroups({ cluster, remark }: Session): Promise<Report> 
     `broker ${coordinator}`
   ])
   return {
-    json: { groups, missing: failures.map(({ message }) => message) },
+    json: { groups, missing },
     text:
       groups.length === 0 ? 'There are no groups.' : table(['group', 'state', 'type', 'protocol', 'coordinator'], rows),
-    healthy: failures.length === 0
+    healthy: missing.length === 0
   }
 }
 
-async function groupsOf(cluster: Cluster, broker: number): Promise<ListedGroup[] | CommandError> {
-  try {
-    const connection = await cluster.broker(broker)
-    const { errorCode, groups } = await connection.request(ListGroupsApi, {})
-    checked(errorCode, `groups of broker ${broker}`)
-    return groups.map(({ groupId, groupState, groupType, protocolType }) => ({
-      id: groupId,
-      state: groupState,
-      type: groupType || 'classic',
-      protocolType,
-      coordinator: broker
-    }))
-  } catch (error) {
-    if (error instanceof CommandError) return error
-    throw error
-  }
+/** The groups of all coordinators by name, and why some may be missing. */
+export async function allGroups(cluster: Cluster): Promise<{ groups: ListedGroup[]; missing: string[] }> {
+  const { found, missing } = await atBrokers(cluster, (id) => groupsOf(cluster, id))
+  return { groups: found.toSorted((a, b) => (a.id < b.id ? -1 : 1)), missing }
+}
+
+async function groupsOf(cluster: Cluster, broker: number): Promise<ListedGroup[]> {
+  const connection = await cluster.broker(broker)
+  const { errorCode, groups } = await connection.request(ListGroupsApi, {})
+  checked(errorCode, `groups of broker ${broker}`)
+  return groups.map(({ groupId, groupState, groupType, protocolType }) => ({
+    id: groupId,
+    state: groupState,
+    type: groupType || 'classic',
+    protocolType,
+    coordinator: broker
+  }))
 }

@@ -1,13 +1,13 @@
+import { ErrorCode } from '@gregor/protocol'
 import type { Cluster } from '../../client/cluster.ts'
-import { listOffsets, logPlace } from '../../client/offsets.ts'
-import { type TopicPartition, partitionText } from '../../client/partitions.ts'
+import type { TopicPartition } from '../../client/partitions.ts'
 import { CommandError, usageError } from '../../faults.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
-import { found } from '../consume/start.ts'
 import { parseTime } from '../time.ts'
-import { type CommittedOffset, commitOffsets, committedOffsets } from './committed.ts'
+import { commitOffsets, committedOffsets } from './committed.ts'
+import { type OffsetTarget, offsetChanges } from './offset-target.ts'
 
 export interface ResetOptions {
   readonly topic?: readonly string[]
@@ -16,14 +16,10 @@ export interface ResetOptions {
   readonly toLatest?: true
   readonly toOffset?: number
   readonly toDatetime?: string
+  readonly shiftBy?: number
+  readonly fromGroup?: string
   readonly execute?: true
 }
-
-/** The new position. */
-type Target =
-  | { readonly kind: 'earliest' | 'latest' }
-  | { readonly kind: 'offset'; readonly offset: number }
-  | { readonly kind: 'time'; readonly timestampMs: number }
 
 /** `gregor groups reset-offsets GROUP`. Creates a group that does not exist, like a consumer's first commit. */
 export async function resetOffsets(session: Session, group: string, options: ResetOptions): Promise<Report> {
@@ -33,19 +29,16 @@ export async function resetOffsets(session: Session, group: string, options: Res
   const { cluster, pause } = session
   const coordinator = await cluster.coordinator(group, pause)
   const committed = await committedOffsets(coordinator, group)
-  const partitions = options.topic === undefined ? committed : await namedPartitions(cluster, options.topic)
-  if (partitions.length === 0)
-    throw new CommandError(`group ${group} has no committed offsets; name a topic with --topic`)
-  const offsets = await offsetsAt(cluster, partitions, target)
-  if (options.execute === true) await commitOffsets(coordinator, group, offsets)
-  const before = new Map(committed.map((offset) => [partitionText(offset), offset.offset]))
-  const changes = offsets.map(({ topic, partition, offset }) => ({
-    topic,
-    partition,
-    from: before.get(partitionText({ topic, partition })) ?? null,
-    to: offset
-  }))
+  const partitions = options.topic && (await namedPartitions(cluster, options.topic))
+  const planned = await offsetChanges(session, { target, committed, partitions })
+  if (planned.length === 0) {
+    const next = target.kind === 'shift' ? ' to shift' : '; name a topic with --topic'
+    throw new CommandError(`group ${group} has no committed offsets${next}`)
+  }
+  const changes = planned.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
   const executed = options.execute === true
+  const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
+  if (executed) await commitOffsets(coordinator, group, offsets)
   const rows = changes.map(({ topic, partition, from, to }) => [topic, partition, from, to])
   const note = executed
     ? `Group ${group} will continue from there.`
@@ -56,19 +49,23 @@ export async function resetOffsets(session: Session, group: string, options: Res
   }
 }
 
-function targetOf({ toEarliest, toLatest, toOffset, toDatetime }: ResetOptions): Target {
-  const targets: Target[] = []
+function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGroup }: ResetOptions): OffsetTarget {
+  const targets: OffsetTarget[] = []
   if (toEarliest) targets.push({ kind: 'earliest' })
   if (toLatest) targets.push({ kind: 'latest' })
   if (toOffset !== undefined) targets.push({ kind: 'offset', offset: toOffset })
   if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseTime(toDatetime) })
+  if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
+  if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
   if (targets.length !== 1)
-    throw usageError('name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime')
+    throw usageError(
+      'name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
+    )
   return targets[0]!
 }
 
 /** `topic` or `topic:0,1`. */
-async function namedPartitions(cluster: Cluster, positions: readonly string[]): Promise<TopicPartition[]> {
+export async function namedPartitions(cluster: Cluster, positions: readonly string[]): Promise<TopicPartition[]> {
   const found = new Map<string, TopicPartition>()
   for (const position of positions) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(position)
@@ -80,38 +77,10 @@ async function namedPartitions(cluster: Cluster, positions: readonly string[]): 
     const wanted = match[2]?.split(',').map(Number) ?? all
     const missing = wanted.find((partition) => !all.includes(partition))
     if (missing !== undefined)
-      throw new CommandError(`topic ${name} has no partition ${missing}; it has ${all.length}, from 0`)
+      throw new CommandError(`topic ${name} has no partition ${missing}; it has ${all.length}, from 0`, {
+        errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      })
     for (const partition of wanted) found.set(`${name}-${partition}`, { topic: name, partition })
   }
   return [...found.values()]
-}
-
-async function offsetsAt(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-  target: Target
-): Promise<CommittedOffset[]> {
-  const asked = { earliest: logPlace.earliest, latest: logPlace.latest }
-  switch (target.kind) {
-    case 'earliest':
-    case 'latest':
-      return found(partitions, await listOffsets(cluster, partitions, asked[target.kind]))
-    case 'offset': {
-      const [first, end] = [
-        found(partitions, await listOffsets(cluster, partitions, asked.earliest)),
-        found(partitions, await listOffsets(cluster, partitions, asked.latest))
-      ]
-      return first.map(({ topic, partition, offset }, index) => ({
-        topic,
-        partition,
-        offset: Math.min(Math.max(target.offset, offset), end[index]!.offset)
-      }))
-    }
-    case 'time': {
-      const offsets = found(partitions, await listOffsets(cluster, partitions, target.timestampMs))
-      const end = found(partitions, await listOffsets(cluster, partitions, asked.latest))
-      // No record has this timestamp or a later one: use the end.
-      return offsets.map((offset, index) => (offset.offset < 0 ? end[index]! : offset))
-    }
-  }
 }

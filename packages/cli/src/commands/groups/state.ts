@@ -35,7 +35,7 @@ export async function groupState(coordinator: Connection, id: string): Promise<G
 }
 
 /** Undefined when the group does not exist. */
-async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+export async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const served = coordinator.served.has(ConsumerGroupDescribeApi.key)
   return (await classicGroup(coordinator, id)) ?? (served ? consumerGroup(coordinator, id) : undefined)
 }
@@ -65,9 +65,14 @@ async function classicGroup(coordinator: Connection, id: string): Promise<GroupS
 function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['assignment'] {
   if (memberAssignment.length === 0) return []
   const versionMax = ConsumerProtocolAssignmentVersions.max
-  return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions.map(
-    ({ topic, partitions }) => ({ topic, partitions })
-  )
+  try {
+    return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions.map(
+      ({ topic, partitions }) => ({ topic, partitions })
+    )
+  } catch {
+    // The leader of the group wrote these bytes, and nobody checked them.
+    return []
+  }
 }
 
 /** A group of KIP-848. */

@@ -14,10 +14,22 @@ export async function addUser(session: Session, name: string, options: AddUserOp
   const { mechanism, iterations } = options
   const password = await session.secret(`password of ${name}: `)
   if (password === '') throw new CommandError('the password is empty: type it, or pass it on standard input')
-  const salt = scramSalt(Buffer.from(session.newId() + session.newId(), 'base64url'))
-  const saltedPassword = await saltPassword(mechanism, password, { salt, iterations })
-  const { code } = scramMechanisms[mechanism]
-  const upsertions = [{ name, mechanism: code, iterations, salt, saltedPassword }]
-  await alterUser(session, `user ${name} was not added`, { deletions: [], upsertions })
+  await setPassword(session, { name, password }, [{ mechanism, iterations }])
   return { json: { user: name, mechanism, iterations }, text: `${name} can log in by ${mechanism}` }
+}
+
+/** Stores a credential for each mechanism, all or none. */
+export async function setPassword(
+  session: Session,
+  { name, password }: { readonly name: string; readonly password: string },
+  credentials: readonly AddUserOptions[]
+): Promise<void> {
+  const upsertions = await Promise.all(
+    credentials.map(async ({ mechanism, iterations }) => {
+      const salt = scramSalt(Buffer.from(session.newId() + session.newId(), 'base64url'))
+      const saltedPassword = await saltPassword(mechanism, password, { salt, iterations })
+      return { name, mechanism: scramMechanisms[mechanism].code, iterations, salt, saltedPassword }
+    })
+  )
+  await alterUser(session, `user ${name} was not added`, { deletions: [], upsertions })
 }
