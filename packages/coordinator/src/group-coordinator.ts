@@ -298,7 +298,7 @@ export class GroupCoordinator {
   history(groupId: string): Promise<GroupHistory> {
     return this.ask(groupId, checkOffsetsGroupId(groupId), {
       input: (requestId) => ({ type: 'history', requestId, groupId }),
-      failure: (errorCode) => ({ errorCode, sinceMs: 0, events: [] })
+      failure: (errorCode) => ({ errorCode, sinceMs: 0, events: [], members: [] })
     })
   }
 

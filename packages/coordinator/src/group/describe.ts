@@ -5,6 +5,7 @@ import { GroupStateName, metadataOf, NO_ASSIGNMENT, type ClassicGroup } from './
 import type { GroupContext } from './context.ts'
 import { groupExists, groupIds, groupStateOf, groupTypeOf, protocolTypeOf } from './groups.ts'
 import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
+import { lastHeard } from './last-heard.ts'
 
 /** authorizedOperations if the client did not ask for it. Otherwise the request handler fills it in. */
 const OPERATIONS_NOT_ASKED = -(2 ** 31)
@@ -39,7 +40,12 @@ export function describeGroup(context: GroupContext, { groupId, requestId, versi
 export function describeHistory(context: GroupContext, { groupId, requestId }: HistoryInput): void {
   const { loadedAtMs, history } = context.state
   const errorCode = groupExists(context.state, groupId) ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND
-  context.respond(requestId, { errorCode, sinceMs: loadedAtMs, events: history.of(groupId) })
+  context.respond(requestId, {
+    errorCode,
+    sinceMs: loadedAtMs,
+    events: history.of(groupId),
+    members: lastHeard(context, groupId)
+  })
 }
 
 export function describeFailure(groupId: string, errorCode: number, errorMessage: string | null): DescribedGroup {

@@ -91,6 +91,13 @@ export interface GroupHistory {
   /** When the coordinator loaded the group. Earlier events are not known. */
   readonly sinceMs: number
   readonly events: readonly HistoryEvent[]
+  readonly members: readonly HeardMember[]
+}
+
+export interface HeardMember {
+  readonly member: string
+  /** Its last heartbeat or other sign of life, by the wall clock of the coordinator. */
+  readonly heardAtMs: number
 }
 
 export interface HistoryInput {

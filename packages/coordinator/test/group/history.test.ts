@@ -105,5 +105,25 @@ test('of too many groups, those that have been quiet for longest lose theirs', (
 test('none is kept where it is switched off, and the time of the load is told', () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 0 }), { t: 2 })
   new StoryConsumer('a').join(story)
-  expect(story.history()).toEqual({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })
+  expect(story.history()).toMatchObject({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })
+})
+
+test('tells when a member of a classic group was last heard', () => {
+  const story = withTopics(new GroupStory(), { t: 2 })
+  const member = new StoryClassic('one')
+  settle(story, [member])
+  member.step(story)
+  const heardAtMs = story.now.wallMs
+  story.advance(2000)
+  expect(story.history().members).toEqual([{ member: member.memberId, heardAtMs }])
+})
+
+test('tells when a member of a consumer group was last heard', () => {
+  const story = withTopics(new GroupStory(), { t: 2 })
+  const member = new StoryConsumer('a')
+  member.join(story)
+  story.advance(1000)
+  member.beat(story)
+  story.advance(2000)
+  expect(story.history().members).toEqual([{ member: 'a', heardAtMs: story.now.wallMs - 2000 }])
 })

@@ -9,10 +9,10 @@ export interface HistoryAnswer {
 
 /** The recent events of a group, if this broker coordinates it. */
 export async function historyOf(groups: GroupCoordinator, group: string): Promise<HistoryAnswer> {
-  const { errorCode, sinceMs, events } = await groups.history(group)
+  const { errorCode, sinceMs, events, members } = await groups.history(group)
   switch (errorCode) {
     case ErrorCode.NONE:
-      return { status: 200, body: { group, sinceMs, events } }
+      return { status: 200, body: { group, sinceMs, events, members } }
     case ErrorCode.GROUP_ID_NOT_FOUND:
       return { status: 404, body: { error: `group ${group} does not exist` } }
     default: {

@@ -1,0 +1,27 @@
+import { NEW_MEMBER_JOIN_TIMEOUT_MS } from './classic/session.ts'
+import { sessionTimeoutOf } from './consumer/config.ts'
+import type { GroupContext } from './context.ts'
+import type { HeardMember } from './inputs.ts'
+
+/** When the session of each member was last renewed. It follows from the deadline, so a heartbeat has nothing more to note. */
+export function lastHeard(context: GroupContext, groupId: string): HeardMember[] {
+  const { state, now } = context
+  const heard = (member: string, deadlineMs: number, timeoutMs: number): HeardMember => ({
+    member,
+    heardAtMs: Math.round(now.wallMs - Math.max(0, now.monotonicMs + timeoutMs - deadlineMs))
+  })
+  const consumerGroup = state.consumerGroups.get(groupId)
+  if (consumerGroup === undefined) {
+    return Array.from(state.classicGroups.get(groupId)?.members.values() ?? [], (member) =>
+      heard(
+        member.memberId,
+        member.sessionDeadlineMs,
+        member.isNew ? NEW_MEMBER_JOIN_TIMEOUT_MS : member.sessionTimeoutMs
+      )
+    )
+  }
+  return [...consumerGroup.members.entries()].flatMap(([id, member]) => {
+    const session = state.consumerSoftState.get(groupId)?.sessions.get(id)
+    return session === undefined ? [] : [heard(id, session.deadlineMs, sessionTimeoutOf(context, groupId, member))]
+  })
+}
