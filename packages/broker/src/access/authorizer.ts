@@ -1,14 +1,18 @@
+import type { Clock } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { type AclDefaults, AclRules, superUsersOf } from '@gregor/metadata'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientRights } from './client-rights.ts'
+import { RecentUses } from './recent-uses.ts'
 
 export type AuthorizerSettings = Pick<BrokerConfigValues, 'super.users' | 'allow.everyone.if.no.acl.found'>
 
 /** Knows what each client may do, by the ACLs in this broker's metadata. */
 export class Authorizer {
+  readonly recentUses: RecentUses
+  readonly #clock: Clock
   readonly #metadata: MetadataSource
   readonly #audit: AuditLog
   readonly #defaults: AclDefaults
@@ -20,7 +24,10 @@ export class Authorizer {
     readonly metadata: MetadataSource
     readonly settings: AuthorizerSettings
     readonly audit: AuditLog
+    readonly clock: Clock
   }) {
+    this.recentUses = new RecentUses(options.clock.wallMs())
+    this.#clock = options.clock
     this.#metadata = options.metadata
     this.#audit = options.audit
     this.#defaults = {
@@ -34,10 +41,12 @@ export class Authorizer {
 
   rightsOf(connection: ClientConnection): ClientRights {
     const rules = (this.#rules ??= new AclRules(this.#metadata.image.acls.values(), this.#defaults))
-    const known = this.#clients.get(connection)
-    if (known !== undefined && known.rules === rules && known.principal === connection.principal) return known
-    const rights = new ClientRights(connection, { rules, audit: this.#audit })
-    this.#clients.set(connection, rights)
+    let rights = this.#clients.get(connection)
+    if (rights?.rules !== rules || rights.principal !== connection.principal) {
+      rights = new ClientRights(connection, { rules, audit: this.#audit, uses: this.recentUses })
+      this.#clients.set(connection, rights)
+    }
+    rights.askedAtMs = this.#clock.wallMs()
     return rights
   }
 }

@@ -3,44 +3,57 @@ import { actor, type AuditLog } from '../audit/audit-log.ts'
 import type { Failure } from '../requests/handler.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { allowCommand, denyingText } from './allow-command.ts'
+import type { RecentUses } from './recent-uses.ts'
 import type { Right, Rights } from './rights.ts'
 
 /** Remembered decisions of one connection; when there are more, it starts again. */
 const DECISIONS_MAX = 1000
+/** A right that a connection keeps using is noted this often. */
+const NOTE_EVERY_MS = 60_000
+
+interface ClientRightsOptions {
+  readonly rules: AclRules
+  readonly audit: AuditLog
+  readonly uses: RecentUses
+}
+
+interface Remembered {
+  readonly allowed: boolean
+  notedAtMs: number
+}
 
 /** What the client of one connection may do. Decisions are remembered, so an instance is valid for one set of rules. */
 export class ClientRights {
   readonly rules: AclRules
   readonly principal: string
+  /** The time of the client's newest request, so that the clock is not read for each partition. */
+  askedAtMs = 0
   readonly #host: string
   readonly #connection: ClientConnection
   readonly #audit: AuditLog
-  readonly #decisions = new Map<Right, Map<string, boolean>>()
+  readonly #uses: RecentUses
+  readonly #decisions = new Map<Right, Map<string, Remembered>>()
   #count = 0
 
-  constructor(connection: ClientConnection, { rules, audit }: { readonly rules: AclRules; readonly audit: AuditLog }) {
+  constructor(connection: ClientConnection, { rules, audit, uses }: ClientRightsOptions) {
     this.rules = rules
     this.principal = connection.principal
     this.#host = normalHost(connection.remoteAddress)
     this.#connection = connection
     this.#audit = audit
+    this.#uses = uses
   }
 
   /** Whether the client may do what it asks for. Remembered, and a refusal is logged once. */
   may(right: Right, name = clusterResourceName): boolean {
-    let byName = this.#decisions.get(right)
-    const known = byName?.get(name)
-    if (known !== undefined) return known
-    if (this.#count++ === DECISIONS_MAX) {
-      this.#decisions.clear()
-      this.#count = 1
-      byName = undefined
+    const decision = this.#decisions.get(right)?.get(name) ?? this.#remember(right, name)
+    if (!decision.allowed) return false
+    const atMs = this.askedAtMs
+    if (atMs - decision.notedAtMs >= NOTE_EVERY_MS) {
+      decision.notedAtMs = atMs
+      this.#uses.note({ principal: this.principal, host: this.#host, right, name, atMs })
     }
-    if (byName === undefined) this.#decisions.set(right, (byName = new Map()))
-    const decision = this.#decide(right, name)
-    byName.set(name, decision.allowed)
-    if (!decision.allowed) this.#tell(right, name, decision)
-    return decision.allowed
+    return true
   }
 
   /** The error for the client when it may not do what it asks for; undefined = it may. */
@@ -75,6 +88,20 @@ export class ClientRights {
       errorCode: right.errorCode,
       errorMessage: `${this.principal} lacks the right ${right.name} on ${what}. An administrator can grant it with kafka-acls`
     }
+  }
+
+  #remember(right: Right, name: string): Remembered {
+    if (this.#count++ === DECISIONS_MAX) {
+      this.#decisions.clear()
+      this.#count = 1
+    }
+    let byName = this.#decisions.get(right)
+    if (byName === undefined) this.#decisions.set(right, (byName = new Map()))
+    const decision = this.#decide(right, name)
+    const remembered = { allowed: decision.allowed, notedAtMs: -Infinity }
+    byName.set(name, remembered)
+    if (!decision.allowed) this.#tell(right, name, decision)
+    return remembered
   }
 
   #decide(right: Right, name: string): AclDecision {

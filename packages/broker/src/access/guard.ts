@@ -1,3 +1,4 @@
+import type { Clock } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { ApiRegistry } from '../requests/api-registry.ts'
@@ -7,7 +8,7 @@ import { Authorizer, type AuthorizerSettings } from './authorizer.ts'
 
 export interface GuardOptions {
   readonly config: { readonly values: AuthorizerSettings & Pick<BrokerConfigValues, 'authorizer.class.name'> }
-  readonly ports: AccessPorts
+  readonly ports: AccessPorts & { readonly clock: Clock }
   readonly audit: AuditLog
 }
 
@@ -17,7 +18,7 @@ export interface GuardOptions {
  */
 export function guarded(registry: ApiRegistry, { config: { values }, ports, audit }: GuardOptions): ApiRegistry {
   if (values['authorizer.class.name'] === '') return registry
-  const authorizer = new Authorizer({ metadata: ports.metadata, settings: values, audit })
+  const authorizer = new Authorizer({ ...ports, settings: values, audit })
   return new ApiRegistry(
     Array.from(registry, (served) => {
       const { access, handler } = served
