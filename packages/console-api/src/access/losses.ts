@@ -1,0 +1,76 @@
+import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { clusterResourceName, normalHost } from '@gregor/metadata/acls'
+import { Fields } from '../fields.ts'
+import { aclIn } from './acl-rows.ts'
+import type { AccessLoss, AccessLossesAnswer } from './answers.ts'
+import { lostBy, policyOf, rightText } from './policy.ts'
+
+const lossesMax = 100
+const timeoutMs = 5000
+
+/** Who loses what by a change of ACLs or users. Each broker tries it on its own recent callers. */
+export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer> {
+  request.caller.require(rights.cluster.alter)
+  const own = await lossesHere(request)
+  if (request.isForwarded || own.sinceMs === null) return own
+  const others = [...(await request.session.cluster.brokers()).keys()].filter((id) => id !== request.node.nodeId)
+  const answers = await Promise.all(others.map((id) => lossesAt(request, id)))
+  const told = [own, ...answers.filter((answer) => answer !== undefined)]
+  const { losses, hasMore } = newest(told.flatMap((answer) => answer.losses))
+  return {
+    losses,
+    hasMore: hasMore || told.some((answer) => answer.hasMore),
+    sinceMs: Math.max(...told.map(({ sinceMs }) => sinceMs ?? 0)),
+    missing: others.filter((_, index) => answers[index] === undefined),
+    locksOut: own.locksOut
+  }
+}
+
+async function lossesHere(request: HttpRequest): Promise<AccessLossesAnswer> {
+  const { node, caller } = request
+  const body = await Fields.of(request)
+  const removedUser = body.has('user') ? `User:${body.text('user')}` : undefined
+  const isLost = lostBy(policyOf(node), {
+    add: body.objects('add').map(aclIn),
+    remove: body.objects('remove').map(aclIn),
+    removedUser
+  })
+  const { sinceMs = null, uses = [] } = node.authorizer?.recentUses.list(node.clock.wallMs()) ?? {}
+  const losses = uses.filter(isLost).map(({ principal, host, right, name, atMs }) => ({
+    principal,
+    host,
+    right: rightText({ ...right, resourceName: name }),
+    usedAtMs: atMs
+  }))
+  const undoing = {
+    principal: caller.principal,
+    host: normalHost(caller.address),
+    right: rights.cluster.alter,
+    name: clusterResourceName
+  }
+  return { ...newest(losses), sinceMs, missing: [], locksOut: caller.principal === removedUser || isLost(undoing) }
+}
+
+async function lossesAt(
+  { caller, method, url, body }: HttpRequest,
+  broker: number
+): Promise<AccessLossesAnswer | undefined> {
+  try {
+    const headers = { 'content-type': 'application/json' }
+    const answer = await caller.askBroker(broker, { method, url, headers, body: await body(), timeoutMs })
+    return answer.status === 200 ? (JSON.parse(answer.body.toString()) as AccessLossesAnswer) : undefined
+  } catch (error) {
+    if (error instanceof HttpError) return undefined
+    throw error
+  }
+}
+
+/** A client that talks to several brokers counts once. */
+function newest(all: readonly AccessLoss[]): Pick<AccessLossesAnswer, 'losses' | 'hasMore'> {
+  const distinct = new Map<string, AccessLoss>()
+  for (const loss of all.toSorted((a, b) => b.usedAtMs - a.usedAtMs)) {
+    const key = JSON.stringify([loss.principal, loss.host, loss.right])
+    if (!distinct.has(key)) distinct.set(key, loss)
+  }
+  return { losses: [...distinct.values()].slice(0, lossesMax), hasMore: distinct.size > lossesMax }
+}

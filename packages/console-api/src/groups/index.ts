@@ -1,0 +1,66 @@
+import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import type { GroupListAnswer, OffsetPreviewAnswer } from './answers.ts'
+import { deleteGroup, moveOffsets } from './change.ts'
+import { describeGroup } from './describe.ts'
+import { listKeptOffsets } from './kept-offsets.ts'
+import { groupRow, worstFirst } from './lag-total.ts'
+import { groupLags } from './lags.ts'
+import { previewMoves } from './preview.ts'
+
+export const groupsRoutes: readonly Route[] = [
+  {
+    method: 'GET',
+    path: '/console/api/groups',
+    doc: 'Lists the groups with their lag, worst first.',
+    right: 'Describe on each group and topic; Read on a topic for the lag in seconds',
+    handle: async (request) => {
+      const { groups, missing } = await groupLags(request)
+      const isFiltered = !request.caller.may(rights.cluster.describe)
+      return json({ groups: groups.sort(worstFirst).map(groupRow), missing, isFiltered } satisfies GroupListAnswer)
+    }
+  },
+  {
+    method: 'GET',
+    path: '/console/api/group',
+    doc: 'Returns the partitions, members and history of the group `id`.',
+    right: 'Describe on the group',
+    handle: async (request) => json(await describeGroup(request, groupOf(request)))
+  },
+  {
+    method: 'DELETE',
+    path: '/console/api/group',
+    doc: 'Deletes the group `id`, and keeps its offsets for a day.',
+    right: 'Delete on the group',
+    handle: (request) => deleteGroup(request, groupOf(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/group/preview',
+    doc: 'Tells where a move would take the group `id`, and which records are there.',
+    right: 'Describe on the group and its topics',
+    isReadOnly: true,
+    handle: async (request) =>
+      json({ moves: await previewMoves(request, groupOf(request)) } satisfies OffsetPreviewAnswer)
+  },
+  {
+    method: 'POST',
+    path: '/console/api/group/offsets',
+    doc: 'Moves the offsets of the group `id` if they are still as in the preview, and keeps the old ones for a day.',
+    right: 'Read on the group and its topics',
+    handle: (request) => moveOffsets(request, groupOf(request))
+  },
+  {
+    method: 'GET',
+    path: '/console/api/kept-offsets',
+    doc: 'Lists the offsets that can be put back, of all groups or of the group `id`.',
+    right: 'Describe on each group',
+    handle: async (request) => json(await listKeptOffsets(request, request.query.get('id')))
+  }
+]
+
+/** The id is in the query, because a browser cannot put `..` or an empty name into a path. */
+function groupOf({ query }: HttpRequest): string {
+  const id = query.get('id')
+  if (id === null) throw new HttpError(400, 'Name the group, as in ?id=billing.')
+  return id
+}

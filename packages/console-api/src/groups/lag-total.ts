@@ -1,0 +1,40 @@
+import type { PartitionLag } from '@gregor/cli/commands/groups/lag'
+import type { GroupRow } from './answers.ts'
+
+export interface LagTotal {
+  readonly partitions: readonly PartitionLag[]
+  /** The sum over the partitions; null when it is known of none. */
+  readonly lag: number | null
+  /** That of the worst partition. */
+  readonly lagSeconds: number | null
+  /** Null when no partition is behind. */
+  readonly worst: PartitionLag | null
+}
+
+type Lag = Pick<PartitionLag, 'lag' | 'lagSeconds'>
+
+export const worstFirst = (a: Lag, b: Lag): number =>
+  (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0) || (b.lag ?? 0) - (a.lag ?? 0)
+
+export function lagTotal(partitions: readonly PartitionLag[]): LagTotal {
+  const known = partitions.filter(({ lag }) => lag !== null).sort(worstFirst)
+  const [first] = known
+  if (first === undefined) return { partitions, lag: null, lagSeconds: null, worst: null }
+  const lag = known.reduce((sum, partition) => sum + partition.lag!, 0)
+  return { partitions, lag, lagSeconds: first.lagSeconds, worst: lag > 0 ? first : null }
+}
+
+export const digits = (value: number | null): string | null => (value === null ? null : String(value))
+
+export function groupRow({
+  id,
+  state,
+  type,
+  partitions,
+  lag,
+  lagSeconds
+}: Pick<GroupRow, 'id' | 'state' | 'type'> & LagTotal): GroupRow {
+  const topics = [...new Set(partitions.map(({ topic }) => topic))]
+  const isPartial = partitions.some((partition) => partition.lagSeconds === null)
+  return { id, state, type, topics, lag: digits(lag), lagSeconds, isPartial }
+}

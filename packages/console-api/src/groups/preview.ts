@@ -1,0 +1,59 @@
+import { partitionText } from '@gregor/cli/client/partitions'
+import { type CommittedOffset, committedOffsets } from '@gregor/cli/commands/groups/committed'
+import { type OffsetChange, offsetChanges, type OffsetTarget } from '@gregor/cli/commands/groups/offset-target'
+import { namedPartitions } from '@gregor/cli/commands/groups/reset-offsets'
+import { parseTime } from '@gregor/cli/commands/time'
+import { type HttpRequest, rights } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import type { PreviewedMove } from './answers.ts'
+import { keptMoves } from './kept-offsets.ts'
+import { destinations, type Move, moveRow, reversed } from './moves.ts'
+import { nextRecords } from './next-records.ts'
+
+/** What a move would do. The body has `kept`, or `to` with the field of that name and perhaps `topic` as in `orders:0,1`. */
+export async function previewMoves(request: HttpRequest, group: string): Promise<PreviewedMove[]> {
+  const { session } = request
+  request.caller.require(rights.group.describe, group)
+  const body = await Fields.of(request)
+  const committed = await committedOffsets(await session.cluster.coordinator(group, session.pause), group)
+  const back = body.has('kept') ? (await keptMoves(request, group, body.offset('kept'))).map(reversed) : undefined
+  const changes = await offsetChanges(session, {
+    committed,
+    target: back === undefined ? targetIn(body) : { kind: 'offsets', offsets: destinations(back) },
+    partitions: body.has('topic') ? await namedPartitions(session.cluster, [body.text('topic')]) : undefined
+  })
+  return [...(await withNextRecords(request, changes)), ...removals(back ?? [], committed)]
+}
+
+function targetIn(body: Fields): OffsetTarget {
+  const kind = body.oneOf('to', ['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
+  switch (kind) {
+    case 'time':
+      return { kind, timestampMs: Math.min(parseTime(body.text(kind)), Number.MAX_SAFE_INTEGER) }
+    case 'offset':
+      return { kind, offset: body.offset(kind) }
+    case 'shift':
+      return { kind, by: body.integer(kind, { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER }) }
+    case 'group':
+      return { kind, group: body.text(kind) }
+    default:
+      return { kind }
+  }
+}
+
+async function withNextRecords(request: HttpRequest, changes: readonly OffsetChange[]): Promise<PreviewedMove[]> {
+  const records = await nextRecords(request, destinations(changes.filter(({ to, end }) => to < end)))
+  return changes.map((change) => ({
+    ...moveRow(change),
+    wanted: change.wanted === change.to ? null : String(change.wanted),
+    next: change.to === change.end ? 'end' : (records.get(partitionText(change)) ?? null)
+  }))
+}
+
+/** Where a group had no offset before a change, putting back removes the one that it has now. */
+function removals(back: readonly Move[], committed: readonly CommittedOffset[]): PreviewedMove[] {
+  const names = new Set(back.filter(({ to }) => to === null).map(partitionText))
+  return committed
+    .filter((at) => names.has(partitionText(at)))
+    .map((at) => ({ ...moveRow({ ...at, from: at.offset, to: null }), wanted: null, next: null }))
+}
