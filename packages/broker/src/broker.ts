@@ -4,12 +4,14 @@ import { AuditLog } from './audit/audit-log.ts'
 import { AuditTopic } from './audit/audit-topic.ts'
 import { audited } from './audit/audited.ts'
 import { createSaslListener } from './authentication/create-sasl-listener.ts'
+import type { SaslListener } from './authentication/sasl-authenticator.ts'
 import { ScramUsers } from './authentication/scram-users.ts'
 import { TokenLogins } from './authentication/token-logins.ts'
 import { ConnectionQuota } from './network/connection-quota.ts'
 import { ListenerQuota } from './network/listener-quota.ts'
 import { Dispatcher } from './requests/dispatcher.ts'
-import { guarded } from './access/guard.ts'
+import type { Authorizer } from './access/authorizer.ts'
+import { createAuthorizer, guarded } from './access/guard.ts'
 import { createApiRegistry } from './handlers/all.ts'
 import type { InterceptRequests } from './requests/api-registry.ts'
 import type { ClientListener, CreateClientListener, ListenerAddress } from './network/client-listener.ts'
@@ -44,6 +46,19 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
+/** What serves clients that do not come through a Kafka listener, under the same rules. */
+export interface BrokerInside {
+  readonly dispatcher: Dispatcher
+  /** For the broker's own requests: without ACLs and quotas. */
+  readonly ownDispatcher: Dispatcher
+  readonly authorizer: Authorizer | undefined
+  readonly audit: AuditLog
+  readonly memory: BrokerMemory
+  /** Undefined where no listener has logins. */
+  readonly scramUsers: ScramUsers | undefined
+  readonly saslOf: (listener: string) => SaslListener | undefined
+}
+
 /**
  * The Kafka half of a node. A request passes these files, and its response passes the first three in the opposite order:
  *
@@ -61,6 +76,7 @@ export interface KafkaBroker {
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
   /** Serves a request of another broker. */
   readonly serveBrokerRequest: ServeBrokerRequest
+  inside(): BrokerInside
   /** The listeners with the ports that they listen on. */
   readonly addresses: readonly ListenerAddress[]
   readonly connectionCount: number
@@ -107,7 +123,10 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   const quota = new ConnectionQuota(settings, options.connectionDescriptors, (address) =>
     quotas.chargeConnection(address)
   )
-  const open = guarded(audited(registry, audit), { ...options, ports: { ...options.ports, settings }, audit })
+  const accessPorts = { ...options.ports, settings }
+  const authorizer = createAuthorizer({ ...options, ports: accessPorts, audit })
+  const unguarded = audited(registry, audit)
+  const open = guarded(unguarded, authorizer, accessPorts)
   const forClients = options.interceptRequests?.(open, options.ports.metadata.image) ?? open
   const requestMetrics = new RequestMetrics(metrics)
   const dispatcher = new Dispatcher({ registry: forClients, metrics: requestMetrics, log, clock, scheduler, quotas })
@@ -118,6 +137,12 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   const secret = values['delegation.token.secret.key']
   const delegationTokens = isSasl && secret !== undefined ? new TokenLogins({ ...options.ports, secret }) : undefined
   const sparedName = options.listeners.length > 1 ? values['inter.broker.listener.name']?.toUpperCase() : undefined
+  const logins = new Map(
+    options.listeners.map(({ name, sasl }) => [
+      name,
+      sasl && createSaslListener(sasl, { ...options.ports, users: users!, delegationTokens })
+    ])
+  )
   const listeners: readonly Bound[] = options.listeners.map((address) => ({
     address,
     listener: options.createListener({
@@ -125,7 +150,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
       config: values,
       backlog,
       dispatcher,
-      sasl: address.sasl && createSaslListener(address.sasl, { ...options.ports, users: users!, delegationTokens }),
+      sasl: logins.get(address.name),
       clock,
       scheduler,
       log,
@@ -150,6 +175,15 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
       throw failure.reason
     },
     stop,
+    inside: () => ({
+      dispatcher,
+      ownDispatcher: new Dispatcher({ registry: unguarded, metrics: requestMetrics, log, clock, scheduler }),
+      authorizer,
+      audit,
+      memory,
+      scramUsers: users,
+      saslOf: (listener) => logins.get(listener)
+    }),
     serveBrokerRequest: brokerRequestServer(registry),
     peerLost: (broker, alive) => unreachableBrokers.connectionLost(broker, alive),
     get addresses() {

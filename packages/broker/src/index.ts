@@ -1,4 +1,4 @@
-export { createBroker, type BrokerOptions, type KafkaBroker } from './broker.ts'
+export { createBroker, type BrokerInside, type BrokerOptions, type KafkaBroker } from './broker.ts'
 export type {
   ClientListener,
   ClientListenerOptions,
@@ -42,3 +42,4 @@ export {
 export type { Authorizer } from './access/authorizer.ts'
 export * as rights from './access/rights.ts'
 export type { Right } from './access/rights.ts'
+export { actor } from './audit/audit-log.ts'

@@ -24,15 +24,20 @@ export interface Session {
   /** A line that nobody else should see: typed after `prompt`, or from standard input. '' = there is none. */
   readonly secret: (prompt: string) => Promise<string>
   /**
-   * The time in the Date header of an HTTP server, in whole seconds, with the duration of the request. Undefined when there is
+   * The time in the Date header of a node's admin server, in whole seconds, with the duration of the request. Undefined when there is
    * no answer or no such header.
    */
-  readonly httpDate: (host: string, port: number) => Promise<{ dateMs: number; tookMs: number } | undefined>
-  /** Reads a document of an HTTP server. Rejects when it cannot be reached. */
+  readonly httpDate: (
+    host: string,
+    port: number,
+    nodeId: number
+  ) => Promise<{ dateMs: number; tookMs: number } | undefined>
+  /** Reads a document of a node's admin server. Rejects when it cannot be reached. */
   readonly httpGet: (
     host: string,
     port: number,
-    path: string
+    path: string,
+    nodeId: number
   ) => Promise<{ readonly status: number; readonly text: string }>
   /** Whether the output is a terminal. */
   readonly terminal: boolean

@@ -1,4 +1,4 @@
-import type { Headers } from './request.ts'
+import type { Headers } from './message.ts'
 
 /** Where the body of an answer goes bit by bit. */
 export interface Output {
@@ -39,4 +39,15 @@ export const noContent: Answer = { status: 204, headers: {}, body: '' }
 export function download(bytes: Uint8Array, fileName: string): Answer {
   const disposition = `attachment; filename="${fileName.replaceAll(/[^\w.-]/g, '_')}"`
   return content('application/octet-stream', bytes, { headers: { 'content-disposition': disposition } })
+}
+
+/** Bytes are not copied. */
+export function bytesOf(body: string | Uint8Array): Buffer {
+  return typeof body === 'string' ? Buffer.from(body) : Buffer.from(body.buffer, body.byteOffset, body.length)
+}
+
+/** An answer for another broker, which must not be a stream. */
+export function whole({ body, ...head }: Answer): WholeAnswer {
+  if (typeof body === 'function') throw new TypeError('a stream cannot be sent to another broker')
+  return { ...head, body: bytesOf(body) }
 }

@@ -1,14 +1,15 @@
 import type { Right } from '@gregor/broker'
 import type { Session } from '@gregor/cli/session'
 import type { WholeAnswer } from './answer.ts'
-import type { Headers } from './request.ts'
-import type { Method } from './route.ts'
+import type { Headers, Method } from './message.ts'
 
 /** A request to a route of another broker. */
 export interface Question {
   readonly method: Method
   /** Path and query. */
   readonly url: string
+  /** That of the request which is forwarded. */
+  readonly origin?: string
   readonly headers?: Headers
   readonly body?: Uint8Array | string
   /** Default: 30 s. */

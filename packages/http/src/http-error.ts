@@ -2,7 +2,7 @@ import { asError } from '@gregor/base'
 import { CommandError, ExitCode } from '@gregor/cli/faults'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type Answer, json } from './answer.ts'
-import type { Headers } from './request.ts'
+import type { Headers } from './message.ts'
 
 /** A handler throws it to refuse a request. The message says what to do next. */
 export class HttpError extends Error {

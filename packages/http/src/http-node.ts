@@ -1,5 +1,5 @@
 import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
-import type { Authorizer, BrokerMemory, MetadataSource } from '@gregor/broker'
+import type { Authorizer, BrokerMemory, BrokerPort, MetadataSource } from '@gregor/broker'
 import type { BrokerConfig } from '@gregor/config'
 import type { Caller } from './caller.ts'
 
@@ -20,6 +20,8 @@ export interface HttpNode {
   readonly metadata: MetadataSource
   /** Undefined where everybody may do everything. */
   readonly authorizer: Authorizer | undefined
+  /** For the requests that brokers send each other. Nobody's rights are checked. */
+  readonly brokers: BrokerPort
   readonly clock: Clock
   readonly scheduler: Scheduler
   /** Good enough for secrets. */

@@ -1,11 +1,8 @@
+import type { Session } from '@gregor/cli/session'
 import type { Answer } from './answer.ts'
 import type { Caller } from './caller.ts'
 import type { HttpNode } from './http-node.ts'
-import type { Session } from '@gregor/cli/session'
-import type { Method } from './route.ts'
-
-/** By names in lower case. */
-export type Headers = Readonly<Record<string, string | undefined>>
+import type { Headers, Method } from './message.ts'
 
 /** What the handler of a route gets. */
 export interface HttpRequest {

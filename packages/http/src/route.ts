@@ -1,7 +1,6 @@
 import type { Answer } from './answer.ts'
+import type { Method } from './message.ts'
 import type { HttpRequest } from './request.ts'
-
-export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
 /** A row of the table that gives dispatch, access and the reference page. */
 export interface Route {

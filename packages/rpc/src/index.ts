@@ -1,5 +1,6 @@
 export * from './generated/controller.ts'
 export * from './generated/metadata.ts'
+export * from './generated/relay.ts'
 export * from './generated/replication.ts'
 export { createPeers, type PeersOptions } from './io/create-peers.ts'
 export type { RefusedClient } from './io/peer-acceptor.ts'

@@ -9,6 +9,7 @@ import type {
   ControllerMessageInput,
   PingResponse
 } from './generated/controller.ts'
+import type { RelayRequest, RelayRequestInput, RelayResponse, RelayResponseInput } from './generated/relay.ts'
 import type {
   FollowerMessage,
   FollowerMessageInput,
@@ -63,6 +64,8 @@ export interface PeerConnection {
   session(): PeerStream<BrokerMessageInput, ControllerMessage>
   /** For all partitions that this broker follows at that leader. */
   follow(): PeerStream<FollowerMessageInput, LeaderMessage>
+  /** For requests in the name of an HTTP client. */
+  relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. After 'deadline' and 'broken' the request may have taken effect nevertheless. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
   /**
@@ -84,6 +87,8 @@ export interface PeerHandlers {
   readonly raft: (stream: PeerStream<RaftBatch, RaftBatch>, peer: PeerIdentity) => void
   readonly session: (stream: PeerStream<ControllerMessageInput, BrokerMessage>, peer: PeerIdentity) => void
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
+  /** This one may listen later, when its code is loaded. */
+  readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
   /** A rejection reaches the caller as a PeerError of kind 'broken' and is logged: return expected failures as a response. */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }

@@ -1,6 +1,7 @@
 import { addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
+import { version } from './version.ts'
 
 /** The exit code for an invalid command line. */
 const usageExitCode = 2
@@ -22,7 +23,7 @@ export async function main(argv: readonly string[]): Promise<void> {
 export function gregorProgram(): Command {
   const program = new Command('gregor')
     .description("A distributed log that speaks Apache Kafka's protocol.")
-    .version('0.1.0')
+    .version(version)
     // Set before the commands are added, which inherit it: errors are thrown and do not end the process.
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(inOneLine(text)) })

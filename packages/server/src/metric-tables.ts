@@ -1,6 +1,7 @@
 import { brokerMetrics } from '@gregor/broker'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
+import { httpMetrics } from '@gregor/http/metrics'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { rpcMetrics } from '@gregor/rpc'
@@ -12,6 +13,7 @@ export const metricTables = [
   brokerMetrics,
   controllerMetrics,
   groupCoordinatorMetrics,
+  httpMetrics,
   logMetrics,
   processMetrics,
   replicationMetrics,

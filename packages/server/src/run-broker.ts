@@ -52,14 +52,14 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
       lostLogLines: () => output.lost,
       onFailure,
       ownsProcess: true,
-      adminPortIsOfHost: host !== undefined
+      askHost: host?.ask
     })
   } catch (error) {
     logger.error(traceOf(error), `cannot start: ${explained(error)}`)
     await output.close()
     return 1
   }
-  host?.serve((url) => node.answer(url))
+  host?.serve(node)
   node.ready.then(
     () => (host === undefined ? notifySystemdReady(logger) : host.ready()),
     () => {}

@@ -12,13 +12,18 @@ export interface GuardOptions {
   readonly audit: AuditLog
 }
 
+/** Undefined where everybody may do everything. */
+export function createAuthorizer({ config: { values }, ports, audit }: GuardOptions): Authorizer | undefined {
+  if (values['authorizer.class.name'] === '') return undefined
+  return new Authorizer({ ...ports, settings: values, audit })
+}
+
 /**
  * The APIs as clients get them: with an authorizer, each behind the access that it needs. Requests of other brokers go to the
  * handlers directly, so that no client can be taken for a broker.
  */
-export function guarded(registry: ApiRegistry, { config: { values }, ports, audit }: GuardOptions): ApiRegistry {
-  if (values['authorizer.class.name'] === '') return registry
-  const authorizer = new Authorizer({ ...ports, settings: values, audit })
+export function guarded(registry: ApiRegistry, authorizer: Authorizer | undefined, ports: AccessPorts): ApiRegistry {
+  if (authorizer === undefined) return registry
   return new ApiRegistry(
     Array.from(registry, (served) => {
       const { access, handler } = served

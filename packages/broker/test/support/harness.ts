@@ -5,7 +5,7 @@ import { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
 import { decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import type { ListenerTls } from '@gregor/tls'
-import { guarded } from '../../src/access/guard.ts'
+import { createAuthorizer, guarded } from '../../src/access/guard.ts'
 import { AuditLog } from '../../src/audit/audit-log.ts'
 import { audited } from '../../src/audit/audited.ts'
 import { createBroker, type KafkaBroker } from '../../src/broker.ts'
@@ -145,7 +145,9 @@ export class Harness {
     const audit = new AuditLog({ ...ports, clock: this.time })
     this.registry = createApiRegistry({ nodeId: BrokerId(1), config, ports, unreachableBrokers, quotas, audit })
     const settings = liveSettings({ nodeId: BrokerId(1), config, metadata: this.cluster })
-    const served = guarded(audited(this.registry, audit), { config, ports: { ...ports, settings }, audit })
+    const accessPorts = { ...ports, settings }
+    const authorizer = createAuthorizer({ config, ports: accessPorts, audit })
+    const served = guarded(audited(this.registry, audit), authorizer, accessPorts)
     this.dispatcher = this.dispatcherOf(served)
     this.connection = {
       id: 1,

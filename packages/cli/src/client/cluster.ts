@@ -20,13 +20,16 @@ const groupKey = 0
 export class Cluster {
   readonly #bootstrap: readonly Address[]
   readonly #dial: Dial
+  readonly #advice: string | undefined
   readonly #connections = new Map<string, Promise<Connection>>()
   #brokers: ReadonlyMap<number, BrokerEndpoint> | undefined
   #any: Connection | undefined
 
-  constructor(options: { readonly bootstrap: readonly Address[]; readonly dial: Dial }) {
+  /** `advice`: what to do when no broker answers; by default what helps on the command line. */
+  constructor(options: { readonly bootstrap: readonly Address[]; readonly dial: Dial; readonly advice?: string }) {
     this.#bootstrap = options.bootstrap
     this.#dial = options.dial
+    this.#advice = options.advice
   }
 
   /** A connection to any broker: the first of the bootstrap list that answers, or of the brokers that it named. */
@@ -43,6 +46,7 @@ export class Cluster {
       }
     }
     const said = [...new Set(failures.map(({ message }) => message))].join('; ')
+    if (this.#advice !== undefined) throw new CommandError(`${said}; ${this.#advice}`)
     // Something runs there when it closes the connection or answers in another protocol.
     const running = failures.some(({ message }) => message.includes('a port for Kafka clients'))
     throw new CommandError(

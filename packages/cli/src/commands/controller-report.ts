@@ -46,7 +46,7 @@ export async function balanceReport({ cluster, httpGet }: Session): Promise<Bala
     throw new CommandError(`node ${leader}, the active controller, has no admin server (admin.port) to ask`)
   }
   const where = `${addressText({ host, port })}, the admin server of node ${leader}`
-  const answer = await httpGet(host, port, '/balance').catch((cause: unknown) => {
+  const answer = await httpGet(host, port, '/balance', leader).catch((cause: unknown) => {
     const isGuess = broker === undefined && told === undefined
     const guess = isGuess ? '. It does not tell its port, so that of the brokers was tried' : ''
     throw new CommandError(`${where}, cannot be reached from here; check admin.listener and admin.port${guess}`, {

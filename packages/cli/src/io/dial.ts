@@ -1,18 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { type Socket, connect } from 'node:net'
 import { addressText } from '@gregor/base'
-import { type Api, decodeResponse, encodeRequest, ErrorCode, FrameSplitter } from '@gregor/protocol'
-import { ApiVersionsApi, type ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
+import { FrameSplitter } from '@gregor/protocol'
 import type { Address } from '../client/address.ts'
-import { checked } from '../client/checked.ts'
-import type { Connection, Dial, VersionRange } from '../client/connection.ts'
+import { BrokerConnection, type Encode, handshake, type Wire } from '../client/broker-connection.ts'
+import type { Dial } from '../client/connection.ts'
 import { logIn, type SaslLogin } from '../client/sasl/log-in.ts'
 import { CommandError } from '../faults.ts'
 import type { ClientTls } from './client-tls.ts'
-
-const clientId = 'gregor-cli'
-/** Kafka brokers since 2.4 support this version of ApiVersions; an older one answers with an error in version 0. */
-const apiVersionsVersion = 3
 
 interface Waiting {
   readonly resolve: (frame: Buffer) => void
@@ -35,7 +30,7 @@ export function dialWith({ timeoutMs, tls, sasl }: DialOptions): Dial {
   return async (address) => {
     const tcp = await openSocket(address, timeoutMs)
     const socket = tls === undefined ? tcp : await tls.secure(tcp, address, timeoutMs)
-    const wire = new Wire({ socket, address, timeoutMs, tls: tls !== undefined })
+    const wire = new SocketWire({ socket, address, timeoutMs, tls: tls !== undefined })
     try {
       const versions = await handshake(wire, address)
       const connection = new BrokerConnection(wire, address, versions)
@@ -83,32 +78,9 @@ function connectFailure(address: Address, timeoutMs: number, code: string | unde
   }
 }
 
-async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
-  const message = { clientSoftwareName: clientId, clientSoftwareVersion: '0.1.0' }
-  const frame = await wire.exchange((correlationId) =>
-    encodeRequest(ApiVersionsApi, { correlationId, clientId, version: apiVersionsVersion, message })
-  )
-  // In every version the error code follows the correlation id.
-  const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
-  const answer = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : apiVersionsVersion))
-  if (!unsupported) checked(answer.errorCode, addressText(address))
-  return answer
-}
-
-/** Servers that are not Kafka brokers answer with bytes that cannot be decoded. */
-function decoded<Message>(address: Address, decode: () => { readonly message: Message }): Message {
-  try {
-    return decode().message
-  } catch (cause) {
-    throw new CommandError(
-      `${addressText(address)} does not answer in Kafka's protocol (is that a port for Kafka clients?)`,
-      { cause }
-    )
-  }
-}
-
 /** Splits a socket into frames, and matches responses to requests by correlation id. */
-class Wire {
+class SocketWire implements Wire {
+  readonly clientId = 'gregor-cli'
   readonly #socket: Socket
   readonly #place: string
   readonly #timeoutMs: number
@@ -146,7 +118,7 @@ class Wire {
     return !this.#ended
   }
 
-  exchange(encode: (correlationId: number) => readonly Buffer[], extraMs = 0): Promise<Buffer> {
+  exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
     const correlationId = ++this.#correlationId
     return new Promise((resolve, reject) => {
       if (this.#ended) return reject(new CommandError(this.#closed()))
@@ -159,7 +131,7 @@ class Wire {
     })
   }
 
-  async send(encode: (correlationId: number) => readonly Buffer[]): Promise<void> {
+  async send(encode: Encode): Promise<void> {
     if (this.#ended) throw new CommandError(this.#closed())
     await new Promise<void>((resolve, reject) => {
       this.#socket.write(Buffer.concat(encode(++this.#correlationId)), (error) => {
@@ -206,66 +178,5 @@ class Wire {
       reject(new CommandError(message))
     }
     this.#waiting.clear()
-  }
-}
-
-class BrokerConnection implements Connection {
-  readonly #wire: Wire
-  readonly address: Address
-  readonly served: ReadonlyMap<number, { readonly min: number; readonly max: number }>
-  readonly features: Readonly<Record<string, number>>
-
-  constructor(wire: Wire, address: Address, versions: ApiVersionsResponse) {
-    this.#wire = wire
-    this.address = address
-    this.served = new Map(
-      versions.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, { min: minVersion, max: maxVersion }])
-    )
-    this.features = Object.fromEntries(
-      versions.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel])
-    )
-  }
-
-  get open(): boolean {
-    return this.#wire.open
-  }
-
-  async request<Request, RequestInput, Response, ResponseInput>(
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    message: RequestInput,
-    options: VersionRange & { readonly extraMs?: number } = {}
-  ): Promise<Response> {
-    const version = this.#versionOf(api, options)
-    const frame = await this.#wire.exchange(
-      (correlationId) => encodeRequest(api, { correlationId, clientId, version, message }),
-      options.extraMs
-    )
-    return decoded(this.address, () => decodeResponse(api, frame, version))
-  }
-
-  async send<Request, RequestInput, Response, ResponseInput>(
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    message: RequestInput,
-    options: VersionRange = {}
-  ): Promise<void> {
-    const version = this.#versionOf(api, options)
-    await this.#wire.send((correlationId) => encodeRequest(api, { correlationId, clientId, version, message }))
-  }
-
-  close(): void {
-    this.#wire.close()
-  }
-
-  #versionOf(
-    api: { readonly key: number; readonly name: string; readonly versions: { min: number; max: number } },
-    range: VersionRange
-  ): number {
-    const served = this.served.get(api.key)
-    const version = Math.min(served?.max ?? -1, api.versions.max, range.max ?? Infinity)
-    const least = Math.max(served?.min ?? 0, api.versions.min, range.min ?? 0)
-    if (served !== undefined && version >= least) return version
-    const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
-    const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new CommandError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`)
   }
 }

@@ -15,7 +15,7 @@ class FakePeers implements Peers {
       throw new Error('nobody talks in this test')
     }
     const close = (): void => void this.open.delete(name)
-    return { address, raft: never, session: never, follow: never, call: never, ping: never, close }
+    return { address, raft: never, session: never, follow: never, relay: never, call: never, ping: never, close }
   }
 }
 

@@ -91,6 +91,7 @@ export class MemoryNetwork {
       raft: () => this.#stream(from, to, 'raft', passes),
       session: () => this.#stream(from, to, 'session', passes),
       follow: () => this.#stream(from, to, 'follow', passes),
+      relay: () => this.#stream(from, to, 'relay', passes),
       call: async (request, { deadlineMs }) => {
         const call = target()?.handlers.call
         if (call === undefined)
@@ -121,7 +122,7 @@ export class MemoryNetwork {
   #stream(
     from: Process,
     to: number,
-    kind: 'raft' | 'session' | 'follow',
+    kind: 'raft' | 'session' | 'follow' | 'relay',
     passes: () => boolean
   ): PeerStream<never, never> {
     const [near, far] = [new StreamSide(passes), new StreamSide(passes)]

@@ -1,5 +1,6 @@
 import { ControllerService } from '../generated/controller.ts'
 import { RaftService } from '../generated/raft.ts'
+import { RelayService } from '../generated/relay.ts'
 import { ReplicationService } from '../generated/replication.ts'
 import { decodeRaftBatch, prepareRaftBatch } from '../raft-codec.ts'
 import type { RaftBatch } from '../peers.ts'
@@ -7,7 +8,7 @@ import type { Codec, PreparedMessage } from '../wire/codec.ts'
 
 /** A method of `proto/`, with the message types that this package exposes. */
 export interface PeerMethod<RequestInput, Request, ResponseInput, Response> {
-  readonly name: 'exchange' | 'session' | 'follow' | 'call' | 'ping'
+  readonly name: 'exchange' | 'session' | 'follow' | 'relay' | 'call' | 'ping'
   readonly path: string
   readonly prepareRequest: (message: RequestInput) => PreparedMessage
   readonly decodeRequest: (bytes: Buffer) => Request
@@ -47,3 +48,4 @@ export const sessionMethod = method('session', ControllerService.session)
 export const callMethod = method('call', ControllerService.call)
 export const pingMethod = method('ping', ControllerService.ping)
 export const followMethod = method('follow', ReplicationService.follow)
+export const relayMethod = method('relay', RelayService.relay)

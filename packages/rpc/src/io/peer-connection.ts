@@ -11,7 +11,15 @@ import type { ChannelSecurity } from './channel-security.ts'
 import { openStream } from './client-stream.ts'
 import { endedStream } from './ended-stream.ts'
 import type { StreamMeters } from './meters.ts'
-import { callMethod, exchangeMethod, followMethod, pingMethod, sessionMethod, type PeerMethod } from './methods.ts'
+import {
+  callMethod,
+  exchangeMethod,
+  followMethod,
+  pingMethod,
+  relayMethod,
+  sessionMethod,
+  type PeerMethod
+} from './methods.ts'
 import { channelOptions } from './options.ts'
 import { startCall, statusOf } from './unary-call.ts'
 
@@ -39,6 +47,8 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #large: Channel
   /** For replicated records. */
   readonly #bulk: Channel
+  /** For HTTP clients, whose streams must not take the places of others. */
+  readonly #relayed: Channel
   /** Ends the open streams and calls on `close`. */
   readonly #open = new Set<() => void>()
   readonly #callSeconds: Histogram
@@ -52,6 +62,7 @@ export class GrpcPeerConnection implements PeerConnection {
     this.#control = this.#channel()
     this.#large = this.#channel()
     this.#bulk = this.#channel()
+    this.#relayed = this.#channel()
     this.#callSeconds = metrics.histogram(rpcMetrics.callSeconds, { method: 'call' })
   }
 
@@ -65,6 +76,10 @@ export class GrpcPeerConnection implements PeerConnection {
 
   follow(): ReturnType<PeerConnection['follow']> {
     return this.#stream(this.#bulk, followMethod)
+  }
+
+  relay(): ReturnType<PeerConnection['relay']> {
+    return this.#stream(this.#relayed, relayMethod)
   }
 
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
@@ -90,7 +105,7 @@ export class GrpcPeerConnection implements PeerConnection {
   close(): void {
     this.#closed = true
     for (const end of this.#open) end()
-    for (const channel of [this.#control, this.#large, this.#bulk]) channel.close()
+    for (const channel of [this.#control, this.#large, this.#bulk, this.#relayed]) channel.close()
   }
 
   #channel(): Channel {

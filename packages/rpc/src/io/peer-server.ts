@@ -7,7 +7,7 @@ import type { PeerSecurity } from '../peer-security.ts'
 import type { LocalIdentity, PeerHandlers, PeerServer } from '../peers.ts'
 import { createAdmission } from './admission.ts'
 import { streamMeters } from './meters.ts'
-import { callMethod, exchangeMethod, followMethod, pingMethod, sessionMethod } from './methods.ts'
+import { callMethod, exchangeMethod, followMethod, pingMethod, relayMethod, sessionMethod } from './methods.ts'
 import { serverOptions } from './options.ts'
 import { PeerAcceptor, type RefusedClient } from './peer-acceptor.ts'
 import {
@@ -77,6 +77,7 @@ class GrpcPeerServer implements PeerServer {
     serveStream(context, exchangeMethod, () => handlers.raft)
     serveStream(context, sessionMethod, () => handlers.session)
     serveStream(context, followMethod, () => handlers.follow)
+    serveStream(context, relayMethod, () => handlers.relay)
     serveUnary(context, callMethod, () => handlers.call)
     serveUnary(context, pingMethod, () => async () => ({
       nodeId: identity.nodeId,

@@ -97,7 +97,7 @@ const services: Readonly<Record<string, (connection: PeerConnection) => Promise<
 describe('nodes with certificates', () => {
   test('speak with each other over every service', async () => {
     const asked: string[] = []
-    const handlers: PeerHandlers = {
+    const handlers: Partial<PeerHandlers> = {
       raft: (stream) => (asked.push('raft'), stream.listen({ onMessage: () => stream.close(), onEnd: () => {} })),
       session: (stream) => (asked.push('session'), stream.listen({ onMessage: () => stream.close(), onEnd: () => {} })),
       follow: (stream) => (asked.push('follow'), stream.listen({ onMessage: () => stream.close(), onEnd: () => {} })),

@@ -6,6 +6,7 @@ import { absoluteDirs } from '../node/log-dir-settings.ts'
 import type { Endpoint } from '@gregor/metadata'
 import { authorizerWarnings } from './authorizer-warnings.ts'
 import { checkProperties, type ConfigFile, ConfigFileError, type FileProblem, readConfigFile } from './config-file.ts'
+import { readHttpListeners } from './http-config.ts'
 import {
   type ClientListenerAddress,
   type ListenerAddress,
@@ -37,6 +38,8 @@ export interface NodeConfig {
   readonly advertisedRpc: HostPort
   /** The listeners for Kafka clients. */
   readonly clientListeners: readonly ClientListenerAddress[]
+  /** Those whose rules hold for HTTP clients. */
+  readonly httpListeners: readonly ClientListenerAddress[]
   /** How clients log in, and the first users of a new cluster. */
   readonly sasl: SaslConfig
   /** The addresses that clients are given, one for each client listener. */
@@ -159,6 +162,7 @@ export function toNodeConfig({ config, problem, ...found }: ConfigFile, sources:
   const logDirs = readLogDirs(config, refuse)
   const cordonedProblem = cordonedDirsProblem(absoluteDirs(values['cordoned.log.dirs']), logDirs)
   if (cordonedProblem !== undefined) refuse('cordoned.log.dirs', cordonedProblem)
+  const httpListeners = readHttpListeners(config, clientListeners, refuse)
   if (problems.length > 0) throw new ConfigFileError(problems)
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   warnings.push(...peerWarnings({ config, listener: peerListener, address: rpc!, securesClients }))
@@ -179,6 +183,7 @@ export function toNodeConfig({ config, problem, ...found }: ConfigFile, sources:
       besideHost: advertised.find(({ name }) => name === assumed?.beside)?.host
     }),
     clientListeners,
+    httpListeners,
     sasl,
     advertised,
     logDirs,

@@ -1,4 +1,4 @@
-import { type AdminAnswer, adminPaths, unknownPath } from '../node/admin-answers.ts'
+import { type AdminAnswer, adminPaths, onlyAdminPaths } from '../node/admin-answers.ts'
 import type { HostedBroker } from './hosted-broker.ts'
 import { mergeMetrics } from './merge-metrics.ts'
 
@@ -11,7 +11,7 @@ type Asked = Pick<HostedBroker, 'id' | 'ask'>
 export async function hostAnswer(brokers: readonly Asked[], url: string): Promise<AdminAnswer> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')
   const path = adminPaths.find((known) => known === pathname)
-  if (path === undefined) return unknownPath
+  if (path === undefined) return onlyAdminPaths('This host has no such path')
   const node = searchParams.get('node')
   if (node !== null) {
     const named = brokers.find(({ id }) => String(id) === node)

@@ -1,6 +1,7 @@
 import { addressText } from '@gregor/base'
 import { brokerKeys, parseProperties, type Property } from '@gregor/config'
 import { checkProperties, ConfigFileError } from '../config/config-file.ts'
+import { clientPortsOf } from '../config/http-config.ts'
 import { type NodeConfig, toNodeConfig } from '../config/node-config.ts'
 import { resolveVariables, type VariableSources } from '../config/variables.ts'
 import { idOfProcess, portsAbove, type ProcessSettings, settingsOfProcess } from './process-settings.ts'
@@ -97,6 +98,10 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
       )
     }
   }
+  for (const [port, key] of clientPortsOf(values)) {
+    const isTaken = ids.some((_, index) => portsOf(first).includes(port - portsAbove(first, index)))
+    if (isTaken) refuse(key, `is a port of one of the ${count} processes: choose another one`)
+  }
   if (admin?.port === 0) refuse('admin.port', `must be a port, or -1, with gregor.processes=${count}`)
   const memoryMin = brokerKeys['gregor.memory.max.bytes'].min! * count
   if (first.broker.explicit.has('gregor.memory.max.bytes') && values['gregor.memory.max.bytes'] < memoryMin) {
@@ -112,6 +117,8 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
 export function changeProblem(now: Omit<HostConfig, 'warnings'>, next: HostConfig): string | undefined {
   const adminOf = ({ file: { admin } }: Omit<HostConfig, 'warnings'>): string => (admin ? addressText(admin) : 'none')
   if (adminOf(now) !== adminOf(next)) return 'the admin port changes'
+  const [before, after] = [now, next].map(({ file }) => [...clientPortsOf(file.values).keys()].join())
+  if (before !== after) return 'schema.registry.port or rest.port changes'
   const pairs = next.processes.map(({ config }, index) => ({ config, before: now.processes[index]?.config }))
   if (pairs.some(({ config, before }) => before !== undefined && before.nodeId !== config.nodeId)) {
     return 'the ids of processes change'

@@ -75,6 +75,8 @@ export class HostedBroker {
     return (await this.#process?.ask(url)) ?? { status: 503, text: 'its process does not answer: look at its log\n' }
   }
 
+  readonly handOver: HostProcess['handOver'] = (socket, first) => this.#process?.handOver(socket, first) ?? false
+
   async #stop(): Promise<void> {
     const process = this.#process
     this.#process = undefined

@@ -1,15 +1,18 @@
 import { once } from 'node:events'
 import type { Logger } from '@gregor/base'
 import { LogLimiter } from '@gregor/broker'
-import type { AdminHttp } from '../io/admin-http.ts'
+import { AdminHttp } from '../io/admin-http.ts'
 import { onHangup } from '../io/hangup.ts'
 import { nodeClock, nodeScheduler } from '../io/node-ports.ts'
 import { notifySystemdReady } from '../io/notify-systemd.ts'
+import { openFilesLimit } from '../io/open-files-limit.ts'
 import { explained, openLog } from '../io/open-log.ts'
 import { readConfigOr } from '../io/read-config.ts'
 import { startAdmin } from '../io/start-admin.ts'
 import { adviseNode } from '../node-advice.ts'
+import { type AdminAnswer, refusal } from '../node/admin-answers.ts'
 import { endpointText } from '../node/listen-problem.ts'
+import { httpConnectionsMax } from '../node/plan-descriptors.ts'
 import { hostAnswer } from './host-answers.ts'
 import { changeProblem, type HostConfig } from './host-config.ts'
 import { startProcess } from './io/start-process.ts'
@@ -26,8 +29,14 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   let failed = false
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
+  const answer = (url: string): Promise<AdminAnswer> => hostAnswer(supervisor.brokers, url)
   const supervisor = new Supervisor(
-    { startProcess: (config) => startProcess(file, config), clock: nodeClock, scheduler: nodeScheduler, logger },
+    {
+      startProcess: (config) => startProcess(file, config, answer),
+      clock: nodeClock,
+      scheduler: nodeScheduler,
+      logger
+    },
     () => {
       failed = true
       stop.abort()
@@ -47,10 +56,13 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
     }
   })
 
-  let admin: AdminHttp | undefined
+  const log = new LogLimiter(logger, nodeClock)
+  const admin = adminServerOf(host, supervisor, log)
   try {
-    admin = await startAdminOf(host, supervisor, logger)
+    // Each broker says that the admin port is there.
+    await startAdmin(admin, { ...host.file, admin: host.file.admin && { ...host.file.admin, asked: true } }, log)
   } catch (error) {
+    admin.close()
     logger.error({}, `cannot start: ${explained(error)}`)
     await output.close()
     return 1
@@ -63,7 +75,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   })
   if (!stop.signal.aborted) await once(stop.signal, 'abort')
   await supervisor.stop()
-  await admin?.close()
+  admin.close()
   logger.info({}, 'all brokers have stopped')
   await output.close()
   return failed ? 1 : 0
@@ -73,20 +85,17 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
   for (const warning of warnings) logger.warn({}, warning)
 }
 
-/** One page for all brokers. */
-async function startAdminOf(
-  { file, processes }: HostConfig,
-  supervisor: Supervisor,
-  logger: Logger
-): Promise<AdminHttp | undefined> {
-  if (file.admin === undefined) return undefined
-  return startAdmin({
-    ...file.admin,
-    // Each broker says that it is there.
-    asked: true,
+/** Metrics and health are one page for all brokers. Other connections go to the first broker that serves. */
+function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
+  return new AdminHttp({
     answer: (url) => hostAnswer(supervisor.brokers, url),
+    handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
+    serve: async () =>
+      refusal(503, 'No broker of this host serves yet: /readyz says why. Try again, or ask another host.'),
+    clientPorts: [],
+    connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: processes.flatMap(({ config }) => config.advertised.map(endpointText)),
-    log: new LogLimiter(logger, nodeClock)
+    log
   })
 }
 

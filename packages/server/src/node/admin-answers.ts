@@ -20,38 +20,61 @@ export interface AdminSources {
   readonly balance: () => Promise<object> | undefined
 }
 
-/** The paths, for those who look for another one. */
-export const adminPaths = ['/metrics', '/healthz', '/readyz', '/in-sync', '/balance', '/groups/history'] as const
-
-/**
- * Answers `/metrics`, `/healthz` (200 while the process responds), `/readyz` (503 until the broker serves clients), `/in-sync` (503
- * until all its replicas are in sync), `/groups/history?group=NAME` (recent events that the coordinator of a group remembers, as
- * JSON) and `/balance` (which replicas the active controller would move, as JSON).
- */
-export async function adminAnswer(sources: AdminSources, url: string): Promise<AdminAnswer> {
-  switch (url.split('?', 1)[0] as (typeof adminPaths)[number]) {
-    case '/metrics':
-      return { status: 200, ...(await sources.scrape()) }
-    case '/healthz':
-      return { status: 200, text: 'ok\n' }
-    case '/readyz':
-      return readinessAnswer(sources.readiness())
-    case '/in-sync':
-      return readinessAnswer(sources.inSync())
-    case '/groups/history':
-      return historyAnswer(sources, url)
-    case '/balance': {
-      const report = await sources.balance()
-      return report === undefined ? json(503, { error: 'this node is not the active controller' }) : json(200, report)
-    }
-    default:
-      return unknownPath
-  }
+interface AdminRoute {
+  readonly doc: string
+  readonly answer: (sources: AdminSources, url: string) => AdminAnswer | Promise<AdminAnswer>
 }
 
-export const unknownPath: AdminAnswer = {
-  status: 404,
-  text: `Not here. There are ${adminPaths.slice(0, -1).join(', ')} and ${adminPaths.at(-1)}?group=NAME.\n`
+/** The rows of the table of routes that every node serves from its start, to everybody. */
+export const adminRoutes = {
+  '/metrics': {
+    doc: 'All metrics, for Prometheus.',
+    answer: async ({ scrape }) => ({ status: 200, ...(await scrape()) })
+  },
+  '/healthz': {
+    doc: 'Answers 200 while the process responds.',
+    answer: (): AdminAnswer => ({ status: 200, text: 'ok\n' })
+  },
+  '/readyz': {
+    doc: 'Answers 503 with the reason until the broker serves clients.',
+    answer: ({ readiness }) => readinessAnswer(readiness())
+  },
+  '/in-sync': {
+    doc: 'Answers 503 until all replicas of the broker are in sync.',
+    answer: ({ inSync }) => readinessAnswer(inSync())
+  },
+  '/balance': { doc: 'At the active controller: which replicas it would move.', answer: balanceAnswer },
+  '/groups/history': {
+    doc: 'At the coordinator of `?group=NAME`: the recent events of the group.',
+    answer: historyAnswer
+  }
+} satisfies Record<string, AdminRoute>
+
+export const adminPaths = Object.keys(adminRoutes) as (keyof typeof adminRoutes)[]
+
+function routeOf(url: string): AdminRoute | undefined {
+  const path = adminPaths.find((known) => known === url.split('?', 1)[0])
+  return path && adminRoutes[path]
+}
+
+export const isAdminUrl = (url: string): boolean => routeOf(url) !== undefined
+
+export async function adminAnswer(sources: AdminSources, url: string): Promise<AdminAnswer> {
+  return routeOf(url)?.answer(sources, url) ?? onlyAdminPaths('This node has no such path')
+}
+
+/** An error in the form that clients of a schema registry can read. */
+export function refusal(status: number, message: string): AdminAnswer {
+  return json(status, { error_code: status, message })
+}
+
+export function onlyAdminPaths(why: string): AdminAnswer {
+  return refusal(404, `${why}. It serves ${adminPaths.join(', ')}.`)
+}
+
+async function balanceAnswer({ balance }: AdminSources): Promise<AdminAnswer> {
+  const report = await balance()
+  return report === undefined ? json(503, { error: 'this node is not the active controller' }) : json(200, report)
 }
 
 function readinessAnswer({ ready, detail }: Readiness): AdminAnswer {

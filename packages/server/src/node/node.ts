@@ -25,6 +25,7 @@ import { internalTopics, type MetadataDelta, type MetadataRecord, supportedFeatu
 import { ReplicaManager } from '@gregor/replication'
 import { FailureDetector, PeerPool, type PeerServer, type Peers } from '@gregor/rpc'
 import type { NodeConfig } from '../config/node-config.ts'
+import { version } from '../version.ts'
 import { BrokerRequests } from './broker-requests.ts'
 import { type FolderIdentity, readFolderIdentities, storageIdOf, writeFolderIdentity } from './meta-properties.ts'
 import { type MetadataLog, openMetadataLog } from './metadata-log.ts'
@@ -35,6 +36,7 @@ import { logDirSettings } from './log-dir-settings.ts'
 import { foundingCredentials } from './founding-credentials.ts'
 import { groupSettings, notifyGroups } from './groups.ts'
 import { lagPorts } from './lag-ports.ts'
+import { type HttpParts, LazyHttp } from './lazy-http.ts'
 import { logDirsOf } from './log-dirs-of.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { markerPorts } from './marker-ports.ts'
@@ -58,6 +60,9 @@ export interface RunningNode {
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly logs: LogManager
+  /** What HTTP routes get of this node. The first call loads their code. */
+  readonly http: LazyHttp['node']
+  readonly serveHttp: LazyHttp['serve']
   /** Moves leaderships away, answers requests in flight, flushes and closes everything. */
   stop(): Promise<void>
 }
@@ -174,6 +179,7 @@ class Node {
   readonly #firstUsers: readonly MetadataRecord[]
   readonly #onFailure: (error: Error) => void
   readonly #retry: ShortageRetry
+  readonly #http: LazyHttp
   #identities: readonly FolderIdentity[]
   #identityWritten: Promise<void> = Promise.resolve()
   #server: PeerServer | undefined
@@ -208,6 +214,7 @@ class Node {
     this.#identities = options.identities.filter(({ folder }) => !options.logs.offlineDirs.includes(folder))
     this.#onFailure = options.onFailure
     this.#retry = new ShortageRetry(options.platform)
+    this.#http = new LazyHttp(() => options.platform.openHttp?.(this.#httpParts()), options.platform.logger)
   }
 
   get readiness(): Readiness {
@@ -236,12 +243,14 @@ class Node {
     return [...ofLogs, `new client connections are refused: ${shortageAdvice('EMFILE')}`]
   }
 
-  get parts(): Pick<RunningNode, 'controller' | 'replicas' | 'groups' | 'transactions'> {
+  get parts(): Pick<RunningNode, 'controller' | 'replicas' | 'groups' | 'transactions' | 'http' | 'serveHttp'> {
     return {
       controller: this.#controller!,
       replicas: this.#replicas!,
       groups: this.#groups!,
-      transactions: this.#transactions!
+      transactions: this.#transactions!,
+      http: this.#http.node,
+      serveHttp: this.#http.serve
     }
   }
 
@@ -279,6 +288,7 @@ class Node {
       logger.info({}, letGo ? 'shutdown: all leaderships are moved' : 'shutdown: no controller answered; continuing')
     }
     logger.info({}, 'shutdown: closing the listeners')
+    await this.#http.close()
     this.#serving = false
     await this.#broker?.stop({ graceMs: requestGraceMs })
     this.#groups?.close()
@@ -358,7 +368,7 @@ class Node {
       takeProducerId: () => producerIds.take(),
       markers: markerPorts({ image, brokers })
     })
-    server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer) })
+    server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: this.#http.acceptRelay })
     replicas.onLeadership(({ topic, partition, leading, leaderEpoch }) => {
       if (topic === internalTopics.consumerOffsets) groups.onLeadership(partition, leading, leaderEpoch)
       if (topic === internalTopics.transactionState) transactions.onLeadership(partition, leading, leaderEpoch)
@@ -435,6 +445,35 @@ class Node {
       onFailure: this.#onFailure
     })
     return controller
+  }
+
+  #httpParts(): HttpParts {
+    const { nodeId, broker: config, voters } = this.#config
+    const { clock, scheduler, random, logger, metrics } = platformFor(this.#platform, 'broker')
+    const metadata = this.#controller!
+    return {
+      node: {
+        nodeId,
+        version,
+        config,
+        metadata,
+        brokers: this.#brokerRequests!,
+        clock,
+        scheduler,
+        random,
+        logger,
+        metrics
+      },
+      broker: this.#broker!.inside(),
+      whyNotServing: () => (this.#serving ? undefined : this.readiness.detail),
+      openRelay: (id) => {
+        const broker = metadata.image.brokers.get(id as BrokerId)
+        const address = broker
+          ? { host: broker.rpcHost, port: broker.rpcPort }
+          : voters.find((voter) => voter.id === id)
+        return address && this.#brokerPeers!.connect({ ...address, nodeId: id }).relay()
+      }
+    }
   }
 
   /** The controller checks whether the peer is alive; in the meantime clients are not sent to it. */

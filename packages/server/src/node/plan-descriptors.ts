@@ -16,6 +16,14 @@ const logFilesMax = 1024
  */
 const keptAside = 100
 const keptForDir = 16
+/** The least of them are part of what is kept aside. */
+const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
+
+/** Connections of the admin server, for a process with this limit. */
+export function httpConnectionsMax(limit: number): number {
+  const { min, max, share } = httpConnections
+  return Math.min(max, Math.max(min, Math.floor(limit * share)))
+}
 
 /**
  * Partitions get half of the descriptors that are not reserved, as far as they need them, and clients get the rest. However
@@ -23,7 +31,10 @@ const keptForDir = 16
  */
 export function planDescriptors(limit: number, logDirs: number): DescriptorPlan {
   // With very few descriptors even the reserved part has to be reduced.
-  const free = Math.max(limit - kept(logDirs), Math.floor(limit / 4))
+  const free = Math.max(
+    limit - kept(logDirs) - (httpConnectionsMax(limit) - httpConnections.min),
+    Math.floor(limit / 4)
+  )
   const logFiles = Math.min(logFilesMax, Math.floor(free / 2))
   return { limit, logFiles, connections: free - logFiles }
 }

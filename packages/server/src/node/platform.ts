@@ -3,6 +3,7 @@ import type { CreateClientListener, InterceptRequests, PrepareBatchInWorker } fr
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
 import type { FolderLocks, FolderSurvey, OpenCompactionPass } from '@gregor/log'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
+import type { HttpParts, OpenHttp } from './lazy-http.ts'
 
 /** Everything outside of the process that a node uses. The daemon provides adapters, the simulator its own implementation. */
 export interface Platform {
@@ -37,6 +38,8 @@ export interface Platform {
   readonly folderSurvey?: FolderSurvey
   /** Accepts connections of Kafka clients. */
   readonly createClientListener: CreateClientListener
+  /** Loads what serves HTTP clients; optional. */
+  readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
   /** For tests that answer requests of clients in another way. */
   readonly interceptRequests?: InterceptRequests
 }

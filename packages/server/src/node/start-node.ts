@@ -6,6 +6,7 @@ import { prepareZstd } from '@gregor/protocol'
 import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
 import { watchCertificates } from '@gregor/tls'
 import type { NodeConfig } from '../config/node-config.ts'
+import type { AdminHttp } from '../io/admin-http.ts'
 import { warnOfUnreachable } from '../io/advertised-check.ts'
 import { BatchPreparer } from '../io/batch-preparer.ts'
 import { checkPorts } from '../io/check-ports.ts'
@@ -23,6 +24,7 @@ import { SurveyThreads } from '../io/survey-threads.ts'
 import { fileOperationsMax } from '../io/thread-pool.ts'
 import { metricTables } from '../metric-tables.ts'
 import { type AdminAnswer, type AdminSources, adminAnswer } from './admin-answers.ts'
+import { createAdminServer, secureAdminServer } from './admin-server.ts'
 import { historyOf } from './group-history.ts'
 import { inSyncOf } from './in-sync.ts'
 import { endpointText } from './listen-problem.ts'
@@ -35,6 +37,8 @@ export interface GregorNode {
   readonly ready: Promise<void>
   /** What its admin server answers to a URL. */
   answer(url: string): Promise<AdminAnswer>
+  /** Serves an HTTP connection that its host has accepted. */
+  readonly accept: AdminHttp['accept']
   /** Moves leaderships away, answers requests in flight, flushes and closes everything. */
   stop(): Promise<void>
 }
@@ -48,8 +52,8 @@ export interface GregorNodeOptions {
   readonly onFailure: (error: Error) => void
   /** False when the process is an application's: nothing may be left of the node in it after `stop`. */
   readonly ownsProcess: boolean
-  /** Whether the process that started this one answers on the admin port. Default: no. */
-  readonly adminPortIsOfHost?: boolean
+  /** Set when the process that started this one has the HTTP ports: its metrics and health, of all its brokers. */
+  readonly askHost?: ((url: string) => Promise<AdminAnswer>) | undefined
 }
 
 /**
@@ -82,7 +86,7 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
 }
 
 async function startOnFolders(
-  { config, loggers, lostLogLines, onFailure, ownsProcess, adminPortIsOfHost = false }: GregorNodeOptions,
+  { config, loggers, lostLogLines, onFailure, ownsProcess, askHost }: GregorNodeOptions,
   locks: FolderLocks
 ): Promise<GregorNode> {
   const logger = loggers.root
@@ -116,10 +120,15 @@ async function startOnFolders(
     balance: () => node?.controller.balance()
   }
   const answer = (url: string): Promise<AdminAnswer> => adminAnswer(sources, url)
-  const admin =
-    config.admin && !adminPortIsOfHost ? await startAdmin({ ...config.admin, answer, kafkaAddresses, log }) : undefined
+  const admin = createAdminServer({ config, answer: askHost ?? answer, node: () => node, log })
+  const openHttp: Platform['openHttp'] = async (parts) => {
+    const loaded = await import('../http/io/open-http.ts')
+    return loaded.openHttp(parts, { config, tls, running: () => node!, sources: () => sources })
+  }
   try {
+    if (askHost === undefined) await startAdmin(admin, config, log)
     tls = await openTls({ config, logger, metrics })
+    secureAdminServer(admin, config, tls)
     await checkPorts(config)
     const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, folderSurvey }
     node = await runNode({
@@ -129,6 +138,7 @@ async function startOnFolders(
         metrics,
         locks,
         threads,
+        openHttp,
         onUnexpectedClient: warnOfUnexpectedClients({
           port: config.rpc.port,
           listener: config.peerListener,
@@ -143,7 +153,7 @@ async function startOnFolders(
     })
   } catch (error) {
     stopGauges()
-    await admin?.close()
+    admin.close()
     throw error
   }
   const running = node
@@ -159,13 +169,14 @@ async function startOnFolders(
   return {
     ready,
     answer,
+    accept: (socket, first) => admin.accept(socket, first),
     stop: async () => {
       stopping = true
       certificates.cancel()
       await running.stop()
       await Promise.all([preparer.close(), compaction.close(), folderSurvey.close()])
       stopGauges()
-      await admin?.close()
+      admin.close()
     }
   }
 }
@@ -177,12 +188,14 @@ function hostPlatform({
   threads,
   tls,
   logDirs,
+  openHttp,
   ...wrongClients
 }: Pick<PeerServerOptions, 'onUnexpectedClient' | 'onRefusedClient'> & {
   readonly loggers: LoggerTree
   readonly metrics: PrometheusMetrics
   readonly locks: FolderLocks
   readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'folderSurvey'>
+  readonly openHttp: NonNullable<Platform['openHttp']>
   readonly tls: NodeTls
   readonly logDirs: number
 }): Platform {
@@ -208,6 +221,7 @@ function hostPlatform({
         new ShortageRetry({ clock: nodeClock, scheduler: nodeScheduler, logger })
       ),
     ...threads,
+    openHttp,
     createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
   }
 }

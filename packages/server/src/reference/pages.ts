@@ -7,6 +7,7 @@ import { metricTables } from '../metric-tables.ts'
 import { accessText } from './access-text.ts'
 import { commandReference } from './command-page.ts'
 import { configReference } from './config-page.ts'
+import { httpReference } from './http-page.ts'
 import { table } from './table.ts'
 
 /** A page of docs/reference. */
@@ -85,6 +86,14 @@ export function referencePages(): ReferencePage[] {
             accessText(neededAccess.get(apiKey)!)
           ])
         )
+      )
+    },
+    {
+      name: 'http.md',
+      text: page(
+        'HTTP',
+        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
+        httpReference()
       )
     },
     {

@@ -9,6 +9,7 @@ import { Supervisor } from '../../src/host/supervisor.ts'
 
 /** A process that does what a test says, and ends when it is told to. */
 class FakeProcess implements HostProcess {
+  readonly handOver = (): boolean => false
   readonly pid = 1
   running = true
   serve!: () => void

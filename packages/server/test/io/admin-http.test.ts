@@ -3,9 +3,9 @@ import { connect } from 'node:net'
 import { afterEach, expect, test } from '@jest/globals'
 import { type Logger, defineMetrics, silentLogger } from '@gregor/base'
 import { LogLimiter } from '@gregor/broker'
-import { type AdminHttp, startAdminHttp } from '../../src/io/admin-http.ts'
+import { AdminHttp } from '../../src/io/admin-http.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
-import { type AdminSources, adminAnswer } from '../../src/node/admin-answers.ts'
+import { type AdminSources, adminAnswer, refusal } from '../../src/node/admin-answers.ts'
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 
 const table = defineMetrics({
@@ -14,10 +14,11 @@ const table = defineMetrics({
 })
 
 let admin: AdminHttp | undefined
+let port: number
 const warnings: string[] = []
-afterEach(async () => {
+afterEach(() => {
   warnings.length = 0
-  await admin?.close()
+  admin?.close()
 })
 
 async function start(options: { readonly ready?: () => boolean } = {}) {
@@ -33,19 +34,21 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
     balance: () => Promise.resolve({ state: 'balanced' })
   }
   const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) }
-  admin = await startAdminHttp({
-    host: '127.0.0.1',
-    port: 0,
+  admin = new AdminHttp({
+    serve: async () => refusal(404, 'Nothing.'),
+    clientPorts: [],
+    connectionsMax: 12,
     answer: (url) => adminAnswer(sources, url),
     kafkaAddresses: ['PLAINTEXT://broker:9092'],
     log: new LogLimiter(logger, nodeClock)
   })
+  port = await admin.listen({ host: '127.0.0.1', port: 0 })
   return metrics
 }
 
 /** What comes back until the server closes the connection. */
 async function sent(bytes: Buffer): Promise<string> {
-  const socket = connect(admin!.port, '127.0.0.1')
+  const socket = connect(port, '127.0.0.1')
   let received = ''
   socket.setEncoding('latin1').on('data', (text: string) => (received += text))
   socket.on('error', () => {})
@@ -59,7 +62,7 @@ test('metrics, health and readiness are served', async () => {
   const metrics = await start({ ready: () => ready })
   metrics.counter(table.requests, { api: 'Fetch' }).inc(3)
   metrics.onScrape(() => metrics.gauge(table.depth).set(7))
-  const get = (path: string) => fetch(`http://127.0.0.1:${admin!.port}${path}`)
+  const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`)
 
   const text = await (await get('/metrics')).text()
   expect(text).toContain('requests_total{api="Fetch"} 3')

@@ -6,7 +6,7 @@ describe('the file descriptors of a process', () => {
     [256, 1, 70, 70],
     [1024, 1, 454, 454],
     [1024, 4, 430, 430],
-    [65_536, 2, 1024, 64_380],
+    [65_536, 2, 1024, 63_430],
     [Infinity, 1, 1024, Infinity]
   ])('%d with %d log dirs: %d for files of partitions, %d for clients', (limit, dirs, logFiles, connections) => {
     expect(planDescriptors(limit, dirs)).toEqual({ limit, logFiles, connections })

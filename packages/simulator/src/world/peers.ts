@@ -9,6 +9,8 @@ import {
   FollowerMessage,
   type Greeting,
   LeaderMessage,
+  RelayRequest,
+  RelayResponse,
   type LocalIdentity,
   type PeerAddress,
   type PeerConnection,
@@ -34,8 +36,9 @@ const codecs = {
     response: { encode: encodeRaftBatch, decode: decodeRaftBatch }
   },
   session: { request: BrokerMessage, response: ControllerMessage },
-  follow: { request: FollowerMessage, response: LeaderMessage }
-} as unknown as Record<'raft' | 'session' | 'follow', { readonly request: Codec; readonly response: Codec }>
+  follow: { request: FollowerMessage, response: LeaderMessage },
+  relay: { request: RelayRequest, response: RelayResponse }
+} as unknown as Record<'raft' | 'session' | 'follow' | 'relay', { readonly request: Codec; readonly response: Codec }>
 
 interface Listening {
   readonly process: SimProcess
@@ -102,7 +105,9 @@ export class PeerWorld {
     readonly address: PeerAddress
   }): PeerConnection {
     const open = new Set<() => void>()
-    const stream = <Outgoing, Incoming>(kind: 'raft' | 'session' | 'follow'): PeerStream<Outgoing, Incoming> => {
+    const stream = <Outgoing, Incoming>(
+      kind: 'raft' | 'session' | 'follow' | 'relay'
+    ): PeerStream<Outgoing, Incoming> => {
       const opened = this.#open(kind, from)
       open.add(() => opened.near.close())
       return opened.near
@@ -112,6 +117,7 @@ export class PeerWorld {
       raft: () => stream('raft'),
       session: () => stream('session'),
       follow: () => stream('follow'),
+      relay: () => stream('relay'),
       call: (request, { deadlineMs }) => {
         const bytes = CallRequest.encode(request)
         return this.#ask(from, {
@@ -137,7 +143,7 @@ export class PeerWorld {
   }
 
   #open(
-    kind: 'raft' | 'session' | 'follow',
+    kind: 'raft' | 'session' | 'follow' | 'relay',
     from: { readonly process: SimProcess; readonly identity: LocalIdentity; readonly address: PeerAddress }
   ): SimStream {
     const { network } = this.#options

@@ -36,7 +36,7 @@ export async function factsOf(session: Session, broker: KnownBroker): Promise<Br
     const connection = await session.cluster.at(broker)
     const seen = await connection.request(DescribeClusterApi, { includeClusterAuthorizedOperations: false })
     const port = await adminPort(session.cluster, broker.id)
-    const clock = port === undefined ? undefined : await clockOf(session, broker.host, port)
+    const clock = port === undefined ? undefined : await clockOf(session, broker, port)
     const unready = port === undefined ? undefined : await unreadyOf(session, broker, port)
     const certificates = port === undefined ? [] : await certificatesOf(session, broker, port)
     return {
@@ -57,8 +57,12 @@ export async function factsOf(session: Session, broker: KnownBroker): Promise<Br
 }
 
 /** From the Date header of the broker's admin server, whose port is in the config admin.port. */
-async function clockOf({ clock, httpDate }: Session, host: string, port: number): Promise<BrokerFacts['clock']> {
-  const answer = await httpDate(host, port)
+async function clockOf(
+  { clock, httpDate }: Session,
+  { host, id }: KnownBroker,
+  port: number
+): Promise<BrokerFacts['clock']> {
+  const answer = await httpDate(host, port, id)
   if (answer === undefined) return undefined
   const aheadMs = answer.dateMs + dateStepMs / 2 - (clock.wallMs() - answer.tookMs / 2)
   return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(dateStepMs / 2 + answer.tookMs / 2) }
@@ -68,7 +72,7 @@ async function clockOf({ clock, httpDate }: Session, host: string, port: number)
 const pathOf = (path: string, { id }: KnownBroker): string => `${path}?node=${id}`
 
 async function unreadyOf({ httpGet }: Session, broker: KnownBroker, port: number): Promise<string | undefined> {
-  const answer = await httpGet(broker.host, port, pathOf('/readyz', broker)).catch(() => undefined)
+  const answer = await httpGet(broker.host, port, pathOf('/readyz', broker), broker.id).catch(() => undefined)
   return answer?.status === 503 ? answer.text.trim() : undefined
 }
 
@@ -78,7 +82,7 @@ async function certificatesOf(
   broker: KnownBroker,
   port: number
 ): Promise<NonNullable<BrokerFacts['certificates']>> {
-  const answer = await httpGet(broker.host, port, pathOf('/metrics', broker)).catch(() => undefined)
+  const answer = await httpGet(broker.host, port, pathOf('/metrics', broker), broker.id).catch(() => undefined)
   const found = answer?.text.matchAll(/^gregor_certificate_days_left\{.*?listener="([^"]*)".*?\} (-?\d+)/gm) ?? []
   return Array.from(found, ([, listener = '', days]) => ({ listener, daysLeft: Number(days) }))
 }

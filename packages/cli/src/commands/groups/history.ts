@@ -49,7 +49,7 @@ async function historyOf({ cluster, pause, httpGet }: Session, group: string): P
     )
   }
   const path = `/groups/history?group=${encodeURIComponent(group)}`
-  const { status, text } = await httpGet(host, port, path).catch((cause: unknown) => {
+  const { status, text } = await httpGet(host, port, path, id).catch((cause: unknown) => {
     const where = `${addressText({ host, port })}, the admin server of broker ${id}`
     throw new CommandError(`${where}, cannot be reached from here; check admin.listener and admin.port`, { cause })
   })

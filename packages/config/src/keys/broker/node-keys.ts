@@ -1,4 +1,4 @@
-import { configKeys, intKey, listKey, optional, stringKey } from '../../config-key.ts'
+import { booleanKey, configKeys, intKey, listKey, optional, stringKey } from '../../config-key.ts'
 import { securityProtocols } from '../../security-protocol.ts'
 
 /** As many cores as a host may have. */
@@ -85,7 +85,7 @@ export const nodeKeys = configKeys({
   'admin.listener': stringKey({
     defaultValue: '127.0.0.1',
     own: true,
-    doc: 'The address of the admin server, which serves metrics and health. Empty or 0.0.0.0 = all interfaces, by IPv4 and IPv6.'
+    doc: 'The address of the admin server, which serves metrics, health, the console, the HTTP interface and the schema registry. Empty or 0.0.0.0 = all interfaces, by IPv4 and IPv6.'
   }),
   'admin.port': optional(
     intKey({
@@ -96,6 +96,40 @@ export const nodeKeys = configKeys({
       doc: 'The port of the admin server. 0 = any free port, -1 = no admin server. When not set: 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on; nodes that are not in it use the port after the last.'
     })
   ),
+  'schema.registry.port': intKey({
+    defaultValue: -1,
+    min: -1,
+    max: 65_535,
+    own: true,
+    doc: 'A further port of the admin server, for clients that expect a schema registry at 8081. It serves all paths. -1 = none.'
+  }),
+  'rest.port': intKey({
+    defaultValue: -1,
+    min: -1,
+    max: 65_535,
+    own: true,
+    doc: 'A further port of the admin server, for clients that expect a REST proxy at 8082. It serves all paths. -1 = none.'
+  }),
+  'http.enable': booleanKey({
+    defaultValue: true,
+    own: true,
+    doc: 'Whether the admin server serves the console, the HTTP interface and the schema registry. Metrics and health are always served.'
+  }),
+  'http.listener.names': listKey({
+    defaultValue: [],
+    own: true,
+    doc: 'The listeners whose logins and TLS hold for HTTP. Whoever reaches the admin server is then treated as their client. When empty: the strictest listeners, and without a login the admin port admits only clients on the same host.'
+  }),
+  'console.hosts': listKey({
+    defaultValue: [],
+    own: true,
+    doc: 'Further host names by which the console, the HTTP interface and the schema registry are reached. IP addresses, localhost and the hosts of advertised.listeners always work.'
+  }),
+  'console.read.only': booleanKey({
+    defaultValue: false,
+    own: true,
+    doc: 'Whether the console refuses all changes. The HTTP interface, the schema registry and Kafka clients are not affected.'
+  }),
   'metrics.partitions.max': intKey({
     defaultValue: 1_000,
     min: 0,

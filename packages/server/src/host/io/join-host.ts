@@ -1,9 +1,11 @@
-import { asError } from '@gregor/base'
+import type { Socket } from 'node:net'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { configSources } from '../../io/read-config.ts'
 import type { AdminAnswer } from '../../node/admin-answers.ts'
+import type { GregorNode } from '../../node/start-node.ts'
 import { readProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
+import { Questions } from '../questions.ts'
 
 /** The `gregor server` that started this process. */
 export interface Host {
@@ -11,7 +13,9 @@ export interface Host {
   /** Tells that this broker serves clients. */
   ready(): void
   /** Answers requests to the admin port of the host. */
-  serve(answer: (url: string) => Promise<AdminAnswer>): void
+  serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
+  /** Metrics and health of the whole host, for a connection that it has handed over. */
+  readonly ask: (url: string) => Promise<AdminAnswer>
   /** Lets this process end. */
   leave(): void
 }
@@ -26,19 +30,19 @@ export async function joinHost(): Promise<Host | undefined> {
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {
     process.once('message', (message: ToProcess) => message.type === 'start' && resolve(message))
   })
+  let questions: Questions
   return {
     config: readProcessConfig(file, properties, configSources),
     ready: () => tell({ type: 'ready' }),
-    serve: (answer) => {
-      process.on('message', (message: ToProcess) => {
-        if (message.type !== 'ask') return
-        answer(message.url).then(
-          (given) => tell({ type: 'answer', id: message.id, answer: given }),
-          (error: unknown) =>
-            tell({ type: 'answer', id: message.id, answer: { status: 500, text: `${asError(error).message}\n` } })
-        )
+    serve: (node) => {
+      questions = new Questions(tell, (url) => node.answer(url))
+      process.on('message', (message: ToProcess, socket) => {
+        if (message.type === 'ask' || message.type === 'answer') questions.take(message)
+        else if (message.type === 'connection' && socket) node.accept(socket as Socket, Buffer.from(message.first))
       })
     },
+    // This process does not outlive the host.
+    ask: async (url) => (await questions.ask(url))!,
     leave: () => {
       process.off('disconnect', abandoned)
       if (process.connected) process.disconnect()

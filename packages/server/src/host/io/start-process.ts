@@ -1,7 +1,9 @@
+import type { Socket } from 'node:net'
 import { asBrokerProcess, type BrokerProcess, spawnGregor } from '../../dev/io/broker-process.ts'
 import type { AdminAnswer } from '../../node/admin-answers.ts'
 import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
+import { Questions } from '../questions.ts'
 
 /** A broker process of this host. */
 export interface HostProcess extends BrokerProcess {
@@ -9,10 +11,16 @@ export interface HostProcess extends BrokerProcess {
   readonly ready: Promise<void>
   /** What its admin server answers to a URL; undefined when it has ended. */
   ask(url: string): Promise<AdminAnswer | undefined>
+  /** Gives it an HTTP connection, of which `first` was read already; false = it does not serve. */
+  handOver(socket: Socket, first: Buffer): boolean
 }
 
-/** Starts a broker process that writes to the log of this one, and ends with this one. */
-export function startProcess(file: string, { config, properties }: ProcessConfig): HostProcess {
+/** Starts a broker process that writes to the log of this one, and ends with this one. `answer`: for the whole host. */
+export function startProcess(
+  file: string,
+  { config, properties }: ProcessConfig,
+  answer: (url: string) => Promise<AdminAnswer>
+): HostProcess {
   // The id is for people who look for a process with ps.
   const child = spawnGregor(['server', file, '--of-host', String(config.nodeId)], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
@@ -21,31 +29,29 @@ export function startProcess(file: string, { config, properties }: ProcessConfig
     // systemd waits for the whole host.
     environment: { NOTIFY_SOCKET: undefined }
   })
-  const waiting = new Map<number, (answer: AdminAnswer | undefined) => void>()
-  let asked = 0
   // A message to a process that is ending is lost.
   child.on('error', () => {})
   const tell = (message: ToProcess): void => void child.send(message, () => {})
   tell({ type: 'start', file, properties })
   const process = asBrokerProcess(child)
-  void process.ended.then(() => {
-    for (const answered of waiting.values()) answered(undefined)
-    waiting.clear()
-  })
+  const questions = new Questions(tell, answer)
+  void process.ended.then(() => questions.end())
+  let isReady = false
   const ready = new Promise<void>((resolve) => {
     child.on('message', (message: FromProcess) => {
-      if (message.type === 'ready') return resolve()
-      waiting.get(message.id)?.(message.answer)
-      waiting.delete(message.id)
+      if (message.type !== 'ready') return questions.take(message)
+      isReady = true
+      resolve()
     })
   })
   return Object.assign(process, {
     ready,
-    ask: (url: string) =>
-      new Promise<AdminAnswer | undefined>((resolve) => {
-        if (!child.connected) return resolve(undefined)
-        waiting.set(asked, resolve)
-        tell({ type: 'ask', id: asked++, url })
-      })
+    ask: async (url: string) => (child.connected ? questions.ask(url) : undefined),
+    handOver: (socket: Socket, first: Buffer) => {
+      if (!isReady || !child.connected) return false
+      // Destroying it here closes only the descriptor of this process.
+      child.send({ type: 'connection', first } satisfies ToProcess, socket, { keepOpen: true }, () => socket.destroy())
+      return true
+    }
   })
 }

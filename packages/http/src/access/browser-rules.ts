@@ -1,0 +1,72 @@
+import { HttpError } from '../http-error.ts'
+import type { HttpNode } from '../http-node.ts'
+import { contentTypeOf, type Headers } from '../message.ts'
+import type { Route } from '../route.ts'
+
+type Settings = Pick<HttpNode, 'config' | 'metadata'>
+
+/** Every answer has them: whatever a browser shows of it can load nothing from elsewhere, and runs no text as code. */
+export const safetyHeaders: Headers = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
+    "base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-resource-policy': 'same-origin',
+  'cache-control': 'no-store'
+}
+
+export const isOfConsole = ({ path }: Route): boolean => path.startsWith('/console/')
+
+/** Refuses what a page of somebody else can make a browser send. Such a page reaches every port that its reader does. */
+export function checkBrowserRules(route: Route, headers: Headers, node: Settings): void {
+  const host = headers['host']?.toLowerCase()
+  if (host !== undefined) checkHost(host, node)
+  const isReading = route.method === 'GET'
+  // Links from elsewhere may lead to the console.
+  if (isReading && route.access === 'guests') return
+  if (isForeign(headers, node)) {
+    throw new HttpError(
+      403,
+      'Pages of other sites may not call this broker. Behind a proxy, add its name to console.hosts.'
+    )
+  }
+  if (!isReading && isOfConsole(route)) checkConsoleChange(route, headers, node)
+}
+
+/** Whoever owns a name can let it point to this broker, and is then no other site to the browser (DNS rebinding). */
+function checkHost(host: string, node: Settings): void {
+  const name = withoutPort(host)
+  if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
+  if (namedHosts(node).some((named) => withoutPort(named) === name)) return
+  const advertised = [...node.metadata.image.brokers.values()].flatMap(({ endpoints }) => endpoints)
+  if (advertised.some((endpoint) => endpoint.host.toLowerCase() === name)) return
+  throw new HttpError(
+    421,
+    `This broker does not answer to the name ${name}. Add it to console.hosts, or use an IP address.`
+  )
+}
+
+function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Settings): boolean {
+  if (site === 'cross-site' || site === 'same-site') return true
+  if (origin === undefined) return false
+  const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
+  return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))
+}
+
+function checkConsoleChange({ isReadOnly }: Route, headers: Headers, { config }: Settings): void {
+  if (headers['x-gregor-console'] === undefined) {
+    throw new HttpError(403, 'Changes through the console need the header X-Gregor-Console.')
+  }
+  const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
+  if (hasBody && contentTypeOf(headers) !== 'application/json') {
+    throw new HttpError(415, 'Changes through the console need the content type application/json.')
+  }
+  if (config.values['console.read.only'] && isReadOnly !== true) {
+    throw new HttpError(403, 'This console only reads (console.read.only). Make the change with the gregor command.')
+  }
+}
+
+const namedHosts = ({ config }: Settings): string[] => config.values['console.hosts'].map((name) => name.toLowerCase())
+
+const withoutPort = (host: string): string => host.replace(/:\d*$/, '')

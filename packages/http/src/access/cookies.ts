@@ -1,0 +1,61 @@
+import { createHmac, timingSafeEqual } from 'node:crypto'
+import { scramSecret } from '@gregor/metadata'
+import type { HttpNode } from '../http-node.ts'
+
+type Ports = Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'random'>
+
+const lifetimeMs = 8 * 3_600_000
+
+/**
+ * The cookie of the console: user and expiry, signed together with the version of the user's password. The cluster gets its secret
+ * with its first SCRAM user. Until then each broker has its own, and a cookie of its own.
+ */
+export class Cookies {
+  readonly #ports: Ports
+  readonly #ownSecret: Uint8Array
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+    this.#ownSecret = ports.random.bytes(32)
+  }
+
+  /** The Set-Cookie header of a login. */
+  issue(user: string, version: string, isSecure: boolean): string {
+    const claim = `${Buffer.from(user).toString('base64url')}.${Math.floor(this.#ports.clock.wallMs()) + lifetimeMs}`
+    return this.#header(`${claim}.${this.#sign(claim, version).toString('base64url')}`, lifetimeMs, isSecure)
+  }
+
+  /** The Set-Cookie header that ends it. */
+  withdraw(isSecure: boolean): string {
+    return this.#header('', 0, isSecure)
+  }
+
+  /** The user of a Cookie header; undefined unless its cookie is valid now. */
+  userOf(header: string, versionOf: (user: string) => string | undefined): string | undefined {
+    const start = `${this.#name}=`
+    const cookie = header.split(/; */).find((each) => each.startsWith(start)) ?? ''
+    const [name = '', endMs = '', signature = ''] = cookie.slice(start.length).split('.')
+    const user = Buffer.from(name, 'base64url').toString()
+    const version = versionOf(user)
+    const [shown, right] = [Buffer.from(signature, 'base64url'), this.#sign(`${name}.${endMs}`, version ?? '')]
+    const isSigned = shown.length === right.length && timingSafeEqual(shown, right)
+    return isSigned && version !== undefined && Number(endMs) > this.#ports.clock.wallMs() ? user : undefined
+  }
+
+  /** Cookies ignore ports: other clusters on the same host must have other names. */
+  get #name(): string {
+    const { metadata, nodeId } = this.#ports
+    return `gregor-${metadata.image.clusterId}${scramSecret(metadata.image) === undefined ? `-${nodeId}` : ''}`
+  }
+
+  #sign(claim: string, version: string): Buffer {
+    const secret = scramSecret(this.#ports.metadata.image) ?? this.#ownSecret
+    return createHmac('sha256', secret)
+      .update(JSON.stringify(['cookie', claim, version]))
+      .digest()
+  }
+
+  #header(value: string, ageMs: number, isSecure: boolean): string {
+    return `${this.#name}=${value}; Max-Age=${ageMs / 1000}; HttpOnly; SameSite=Strict; Path=/${isSecure ? '; Secure' : ''}`
+  }
+}

@@ -1,0 +1,52 @@
+import { principalText } from '@gregor/metadata'
+import { type Answer, json } from '../answer.ts'
+import { HttpError } from '../http-error.ts'
+import type { HttpRequest } from '../request.ts'
+import type { Route } from '../route.ts'
+import type { Visit } from './admission.ts'
+
+/** What only these routes may know of a request. */
+export const visits = new WeakMap<HttpRequest, Visit>()
+
+const loginBytesMax = 16 * 1024
+const session = { path: '/console/api/session', right: 'none', access: 'guests', isReadOnly: true } as const
+
+export const sessionRoutes: readonly Route[] = [
+  {
+    ...session,
+    method: 'GET',
+    doc: 'Says who is logged in.',
+    handle: (request) => sessionAnswer(request, visits.get(request)!.isGuest ? undefined : request.caller.principal)
+  },
+  {
+    ...session,
+    method: 'POST',
+    doc: 'Logs in with `user` and `password`, and sets the cookie of the console.',
+    handle: async (request) => {
+      const { user, password } = ((await request.json(loginBytesMax)) ?? {}) as Record<string, unknown>
+      if (typeof user !== 'string' || typeof password !== 'string') {
+        throw new HttpError(400, 'A login needs the texts "user" and "password".')
+      }
+      return sessionAnswer(request, principalText('User', user), await visits.get(request)!.logIn(user, password))
+    }
+  },
+  {
+    ...session,
+    method: 'DELETE',
+    doc: 'Logs out: removes the cookie.',
+    handle: (request) => {
+      const { principal, cookie } = visits.get(request)!.logOut()
+      return sessionAnswer(request, principal, cookie)
+    }
+  }
+]
+
+function sessionAnswer(request: HttpRequest, principal: string | undefined, cookie?: string): Answer {
+  const { nodeId, version, config, metadata } = request.node
+  const { canLogIn } = visits.get(request)!
+  const readOnly = config.values['console.read.only']
+  return json(
+    { principal: principal ?? null, canLogIn, readOnly, nodeId, clusterId: metadata.image.clusterId ?? '', version },
+    { headers: { 'set-cookie': cookie } }
+  )
+}

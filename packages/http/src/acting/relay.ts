@@ -1,0 +1,167 @@
+import { Readable } from 'node:stream'
+import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion, StreamEnd } from '@gregor/rpc'
+import { bytesOf, type WholeAnswer } from '../answer.ts'
+import type { Question } from '../caller.ts'
+import { HttpError } from '../http-error.ts'
+import type { HttpNode } from '../http-node.ts'
+import type { Headers } from '../message.ts'
+import type { Incoming } from '../serving/exchange.ts'
+import { onAbort, within } from '../waiting.ts'
+import type { Client, Link, LinkHandlers } from './link.ts'
+import { LocalLink, type LocalLinkPorts } from './local-link.ts'
+
+/** Undefined = there is no such node. */
+export type OpenRelay = (nodeId: number) => ReturnType<PeerConnection['relay']> | undefined
+export type AcceptedRelay = Parameters<PeerHandlers['relay']>[0]
+
+interface RelayOptions {
+  readonly node: LocalLinkPorts['node'] & Pick<HttpNode, 'nodeId'>
+  readonly broker: LocalLinkPorts['broker']
+  readonly whyNotServing: () => string | undefined
+  readonly openRelay: OpenRelay
+  /** Never rejects. */
+  readonly answer: (incoming: Incoming, client: Client) => Promise<WholeAnswer>
+}
+
+const timeoutMsByDefault = 30_000
+/** They concern the first broker only. */
+const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
+
+/** Reaches any broker in the name of a client: this one directly, others over gRPC. It also is the other end. */
+export class Relay {
+  readonly #options: RelayOptions
+  readonly #pauses = new Map<string, number>()
+  /** Each ends a link to this broker. */
+  readonly #enders = new Set<() => void>()
+  #isClosed = false
+
+  constructor(options: RelayOptions) {
+    this.#options = options
+  }
+
+  /** Opens a connection for Kafka requests. */
+  link(broker: number, client: Client, handlers: LinkHandlers): Link {
+    if (broker === this.#options.node.nodeId || this.#isClosed) return this.#linkHere(client, handlers)
+    const stream = this.#options.openRelay(broker)
+    if (stream === undefined) return this.#refused(handlers, unknownNode)
+    stream.listen({
+      onMessage: ({ frame, failure }) => (failure === '' ? handlers.onFrame(bytesOf(frame)) : handlers.onEnd(failure)),
+      onEnd: (end) => handlers.onEnd(reasonOf(end))
+    })
+    stream.send({ client })
+    return { send: (frame) => void stream.send({ frame }), close: () => stream.close() }
+  }
+
+  /** Calls a route. Fails with 503 when the broker does not answer. */
+  async ask(broker: number, client: Client, asked: Question): Promise<WholeAnswer> {
+    const { node } = this.#options
+    const { method, url, origin = '', headers = {}, body = '', timeoutMs = timeoutMsByDefault } = asked
+    const question = { method, url, origin, headers: listOf(headers), body: bytesOf(body) }
+    const end = new AbortController()
+    const forget = onAbort(asked.signal, () => end.abort())
+    const answering =
+      broker === node.nodeId
+        ? this.#askHere(client, question, end)
+        : this.#askThere(broker, { client, question }, end.signal)
+    const answer = (await within(node.scheduler, timeoutMs, answering)) ?? `it took more than ${timeoutMs} ms`
+    forget()
+    end.abort()
+    if (typeof answer === 'string') throw new HttpError(503, `Broker ${broker} does not answer: ${answer}.`)
+    return answer
+  }
+
+  /** Serves a stream of another broker. */
+  accept(stream: AcceptedRelay): void {
+    const end = new AbortController()
+    const handlers: LinkHandlers = {
+      onFrame: (frame) => stream.send({ frame }),
+      onEnd: (failure) => stream.send({ failure })
+    }
+    const reply = (answer: WholeAnswer): void =>
+      void stream.send({ answer: { ...answer, headers: listOf(answer.headers) } })
+    let link: Link | undefined
+    stream.listen({
+      onMessage: ({ client, question, frame }) => {
+        if (client === undefined) link?.send(bytesOf(frame))
+        else if (question === undefined) link ??= this.#linkHere(client, handlers)
+        else void this.#askHere(client, question, end).then(reply)
+      },
+      onEnd: () => {
+        link?.close()
+        end.abort()
+      }
+    })
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const end of this.#enders) end()
+  }
+
+  #linkHere(client: Client, handlers: LinkHandlers): Link {
+    const why = this.#isClosed ? stops : this.#options.whyNotServing()
+    if (why !== undefined) return this.#refused(handlers, why)
+    const link = new LocalLink(client, handlers, { ...this.#options, pauses: this.#pauses })
+    const close = (): void => {
+      this.#enders.delete(end)
+      link.close()
+    }
+    const end = (): void => {
+      close()
+      handlers.onEnd(stops)
+    }
+    this.#enders.add(end)
+    return { send: (frame) => link.send(frame), close }
+  }
+
+  #refused({ onEnd }: LinkHandlers, why: string): Link {
+    this.#options.node.scheduler.defer(() => onEnd(why))
+    return { send: () => {}, close: () => {} }
+  }
+
+  #askHere(client: Client, { headers, body, ...rest }: RelayedQuestion, end: AbortController): Promise<WholeAnswer> {
+    const chunks = (): AsyncIterable<Buffer> => Readable.from([bytesOf(body)])
+    return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client)
+  }
+
+  /** Resolves with the answer, or with why there is none. */
+  #askThere(
+    broker: number,
+    message: { readonly client: Client; readonly question: RelayedQuestion },
+    signal: AbortSignal
+  ): Promise<WholeAnswer | string> {
+    return new Promise((resolve) => {
+      const stream = this.#isClosed ? undefined : this.#options.openRelay(broker)
+      if (stream === undefined) return resolve(this.#isClosed ? stops : unknownNode)
+      stream.listen({
+        onMessage: ({ answer, failure }) =>
+          resolve(
+            answer === undefined
+              ? failure
+              : { ...answer, headers: headersOf(answer.headers), body: bytesOf(answer.body) }
+          ),
+        onEnd: (end) => resolve(reasonOf(end))
+      })
+      stream.send(message)
+      onAbort(signal, () => stream.close())
+    })
+  }
+}
+
+const stops = 'the broker stops'
+const unknownNode = 'it is not in the cluster'
+
+function reasonOf({ kind, message }: StreamEnd): string {
+  const isOlder = kind === 'refused' && message.includes('does not implement')
+  return isOlder ? 'its version of Gregor is too old to serve HTTP clients; upgrade it' : message
+}
+
+function listOf(headers: Headers): RelayedHeader[] {
+  return Object.entries(headers).flatMap(([name, value]) =>
+    typeof value !== 'string' || privateHeaders.has(name) ? [] : [{ name, value }]
+  )
+}
+
+function headersOf(list: readonly RelayedHeader[]): Headers {
+  return Object.fromEntries(list.map(({ name, value }) => [name, value]))
+}

@@ -1,0 +1,86 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { safetyHeaders } from '../access/browser-rules.ts'
+import type { Arrival } from '../access/listeners.ts'
+import { type Answer, bytesOf } from '../answer.ts'
+import type { HttpNode } from '../http-node.ts'
+import type { Headers } from '../message.ts'
+import type { Incoming } from '../serving/exchange.ts'
+import type { HttpService } from '../serving/service.ts'
+import { onAbort } from '../waiting.ts'
+
+/** A request of Node's HTTP server. */
+export interface NodeExchange {
+  readonly request: IncomingMessage
+  readonly response: ServerResponse
+  readonly arrival: Arrival
+}
+
+/** A client that does not read is cut off after this time if others wait for the memory of its answer. */
+const stalledMs = 5000
+
+/** Lets the service answer a request. Never rejects. */
+export async function serveRequest(service: HttpService, { request, response, arrival }: NodeExchange): Promise<void> {
+  if (request.socket.destroyed) return
+  const end = new AbortController()
+  const gone = (): void => end.abort()
+  // The response of a request that waits behind another one on its connection is told nothing.
+  const socket = request.socket.setMaxListeners(0).once('close', gone)
+  const incoming: Incoming = {
+    method: request.method!,
+    url: request.url!,
+    origin: `${arrival.tls === undefined ? 'http' : 'https'}://${request.headers.host ?? 'localhost'}`,
+    headers: request.headers as Headers,
+    chunks: () => request.iterator({ destroyOnReturn: false }),
+    end
+  }
+  try {
+    await service.serve(incoming, arrival, (answer) =>
+      send(answer, { response, node: service.node, signal: end.signal })
+    )
+    // Many clients read the answer only after they have sent their whole body.
+    request.resume()
+  } catch {
+    // The service has logged why. Only a broken connection tells the client that the answer is not complete.
+    socket.destroy()
+  }
+  socket.off('close', gone)
+}
+
+interface Target {
+  readonly response: ServerResponse
+  readonly node: Pick<HttpNode, 'memory'>
+  readonly signal: AbortSignal
+}
+
+async function send({ status, headers, body }: Answer, target: Target): Promise<void> {
+  const { response } = target
+  response.statusCode = status
+  for (const [name, value] of Object.entries({ ...safetyHeaders, ...headers })) {
+    if (value !== undefined) response.setHeader(name, value)
+  }
+  if (typeof body === 'function') {
+    response.setHeader('x-accel-buffering', 'no').flushHeaders()
+    if (response.req.method !== 'HEAD') await body({ write: (chunk) => write(bytesOf(chunk), target) })
+  } else if (body.length > 0) {
+    const bytes = bytesOf(body)
+    response.setHeader('content-length', bytes.length)
+    await write(bytes, target)
+  }
+  response.end()
+}
+
+/** Resolves when the connection has room for more, or the request has ended. Until then the bytes count as used memory. */
+async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
+  if (response.writableEnded || response.destroyed) return
+  let resume!: () => void
+  const written = new Promise<void>((resolve) => (resume = resolve))
+  if (response.write(bytes, () => resume())) return
+  const pool = node.memory.answers
+  const watch = setInterval(() => pool.waiting > 0 && response.req.socket.destroy(), stalledMs)
+  const forget = onAbort(signal, resume)
+  pool.take(bytes.length)
+  await written
+  pool.release(bytes.length)
+  forget()
+  clearInterval(watch)
+}

@@ -1,0 +1,65 @@
+import { setMaxListeners } from 'node:events'
+import { invariant } from '@gregor/base'
+import type { Caller, OpenSession } from '../caller.ts'
+import type { HttpNode } from '../http-node.ts'
+import { contentTypeOf, type Headers, pathOf } from '../message.ts'
+import type { HttpRequest } from '../request.ts'
+import { onAbort } from '../waiting.ts'
+import { type Bodies, bodyBytesByDefault, parseJsonBody } from './bodies.ts'
+import type { Match } from './router.ts'
+
+/** A request as it has arrived, from a client or from another broker. */
+export interface Incoming {
+  readonly method: string
+  readonly url: string
+  readonly origin: string
+  readonly headers: Headers
+  readonly chunks: () => AsyncIterable<Buffer>
+  /** Whoever ends the request aborts it. */
+  readonly end: AbortController
+}
+
+/** What the handler of a route gets of a request. */
+export function requestOf(
+  { url, origin, headers, chunks, end: { signal } }: Incoming,
+  known: Match & {
+    readonly caller: Caller
+    readonly node: HttpNode
+    readonly bodies: Bodies
+    readonly isForwarded: boolean
+  }
+): HttpRequest {
+  const { route, params, caller, node, bodies, isForwarded } = known
+  const { method } = route
+  setMaxListeners(0, signal)
+  let session: OpenSession | undefined
+  let read: Promise<Buffer> | undefined
+  const body = (bytesMax = bodyBytesByDefault): Promise<Buffer> => (read ??= bodies.read(chunks(), bytesMax, signal))
+  return {
+    method,
+    url,
+    origin,
+    headers,
+    chunks,
+    body,
+    signal,
+    caller,
+    node,
+    isForwarded,
+    query: new URLSearchParams(url.slice(pathOf(url).length)),
+    contentType: contentTypeOf(headers),
+    json: async (bytesMax) => parseJsonBody(await body(bytesMax)),
+    param: (name) => {
+      invariant(params.has(name), 'a route lacks a parameter', { path: route.path, name })
+      return params.get(name)!
+    },
+    get session() {
+      if (session !== undefined) return session
+      session = caller.openSession()
+      onAbort(signal, session.close)
+      return session
+    },
+    forward: async (broker, options) =>
+      caller.askBroker(broker, { method, url, origin, headers, signal, body: await body(), ...options })
+  }
+}

@@ -1,0 +1,34 @@
+import type { Scheduler } from '@gregor/base'
+
+/** Calls `task` when the signal aborts, or at once if it has. Returns a function that cancels this. */
+export function onAbort(signal: AbortSignal | undefined, task: () => void): () => void {
+  if (signal?.aborted === true) task()
+  else signal?.addEventListener('abort', task, { once: true })
+  return () => signal?.removeEventListener('abort', task)
+}
+
+/** Resolves after the delay, or earlier when the signal aborts. */
+export function pause(scheduler: Scheduler, delayMs: number, until?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = scheduler.after(delayMs, () => {
+      forget()
+      resolve()
+    })
+    const forget = onAbort(until, () => {
+      timer.cancel()
+      resolve()
+    })
+  })
+}
+
+/** The result of `work`; undefined when it takes longer. */
+export function within<Value>(
+  scheduler: Scheduler,
+  timeoutMs: number,
+  work: Promise<Value>
+): Promise<Value | undefined> {
+  return new Promise((resolve, reject) => {
+    const timer = scheduler.after(timeoutMs, () => resolve(undefined))
+    work.finally(() => timer.cancel()).then(resolve, reject)
+  })
+}

@@ -1,0 +1,44 @@
+import type { BrokerConfig, BrokerConfigValues } from '@gregor/config'
+import { listenerTlsValues } from './listener-security.ts'
+import type { ClientListenerAddress } from './listeners.ts'
+
+const portKeys = ['schema.registry.port', 'rest.port'] as const
+
+/** The ports that serve HTTP besides the admin port, each with its key. */
+export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, string> {
+  return new Map(portKeys.filter((key) => values[key] > 0).map((key) => [values[key], key]))
+}
+
+/**
+ * The Kafka listeners whose rules hold for HTTP. Unless they are named, these are the strictest ones: an open listener beside
+ * them is meant for a few who can reach it.
+ */
+export function readHttpListeners(
+  config: BrokerConfig,
+  listeners: readonly ClientListenerAddress[],
+  refuse: (key: string, message: string) => void
+): readonly ClientListenerAddress[] {
+  const { values } = config
+  for (const key of portKeys) {
+    if (values[key] === 0) refuse(key, 'must be a port, or -1 for none')
+    else if (values[key] > 0 && !values['http.enable']) refuse(key, 'needs http.enable=true')
+  }
+  const names = values['http.listener.names']
+  if (names.length === 0 || listeners.length === 0) {
+    const most = Math.max(...listeners.map((listener) => strictness(config, listener)))
+    return listeners.filter((listener) => strictness(config, listener) === most)
+  }
+  return names.flatMap((name) => {
+    const found = listeners.filter((listener) => listener.name === name.toUpperCase())
+    const known = listeners.map((listener) => listener.name).join(', ')
+    if (found.length === 0) refuse('http.listener.names', `names ${name}, but the listeners for clients are ${known}`)
+    return found
+  })
+}
+
+/** 2 = it knows who its clients are, 1 = it encrypts, 0 = neither. */
+function strictness(config: BrokerConfig, listener: ClientListenerAddress): number {
+  const tls = listenerTlsValues(config, listener)
+  if (listener.securityProtocol.startsWith('SASL_') || tls?.['ssl.client.auth'] === 'required') return 2
+  return tls === undefined ? 0 : 1
+}

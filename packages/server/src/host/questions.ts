@@ -1,0 +1,42 @@
+import { asError } from '@gregor/base'
+import type { AdminAnswer } from '../node/admin-answers.ts'
+import type { AdminMessage } from './messages.ts'
+
+/** Requests for metrics and health between a host and one of its processes. Each side may ask the other. */
+export class Questions {
+  readonly #tell: (message: AdminMessage) => void
+  readonly #answer: (url: string) => Promise<AdminAnswer>
+  readonly #waiting = new Map<number, (answer: AdminAnswer | undefined) => void>()
+  #asked = 0
+
+  constructor(tell: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminAnswer>) {
+    this.#tell = tell
+    this.#answer = answer
+  }
+
+  /** Undefined when the other side ends first. */
+  ask(url: string): Promise<AdminAnswer | undefined> {
+    return new Promise((resolve) => {
+      this.#waiting.set(this.#asked, resolve)
+      this.#tell({ type: 'ask', id: this.#asked++, url })
+    })
+  }
+
+  take(message: AdminMessage): void {
+    const { id } = message
+    if (message.type === 'ask') {
+      void this.#answer(message.url)
+        .catch((error: unknown) => ({ status: 500, text: `${asError(error).message}\n` }))
+        .then((answer) => this.#tell({ type: 'answer', id, answer }))
+      return
+    }
+    this.#waiting.get(id)?.(message.answer)
+    this.#waiting.delete(id)
+  }
+
+  /** The other side has ended. */
+  end(): void {
+    for (const answered of this.#waiting.values()) answered(undefined)
+    this.#waiting.clear()
+  }
+}

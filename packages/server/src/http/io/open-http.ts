@@ -1,0 +1,37 @@
+import { lookup } from 'node:dns/promises'
+import { isAnyHost } from '@gregor/base'
+import { HttpService, type KafkaListener, serveRequest } from '@gregor/http/server'
+import type { NodeConfig } from '../../config/node-config.ts'
+import { openFilesLimit } from '../../io/open-files-limit.ts'
+import type { NodeTls } from '../../io/open-tls.ts'
+import type { HttpParts, OpenHttp } from '../../node/lazy-http.ts'
+import { httpConnectionsMax } from '../../node/plan-descriptors.ts'
+import type { Wiring } from '../wiring.ts'
+
+interface Surroundings extends Omit<Wiring, 'http'> {
+  readonly config: NodeConfig
+  readonly tls: NodeTls
+}
+
+const streamsMax = 200
+
+/** Connects the table of routes to a node. */
+export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Surroundings): Promise<OpenHttp> {
+  const listeners = config.httpListeners.map(async ({ name, host }): Promise<KafkaListener> => ({
+    name,
+    address: isAnyHost(host) ? host : (await lookup(host)).address,
+    clientAuth: tls.clients.get(name)?.clientAuth,
+    sasl: config.sasl.listeners.get(name)
+  }))
+  const service: HttpService = new HttpService({
+    ...parts,
+    listeners: await Promise.all(listeners),
+    streamsMax: Math.min(streamsMax, Math.floor(httpConnectionsMax(openFilesLimit()) / 2)),
+    // A broker that only serves Kafka requests for others needs none of them.
+    loadRoutes: async () => {
+      const { routeTable } = await import('../route-table.ts')
+      return routeTable({ ...wiring, http: () => service.node }).flatMap(({ routes }) => routes)
+    }
+  })
+  return { service, serve: (exchange) => serveRequest(service, exchange) }
+}

@@ -1,0 +1,53 @@
+import { extname } from 'node:path'
+import { promisify } from 'node:util'
+import { gunzip } from 'node:zlib'
+import { type Answer, content, type HttpRequest, json, type Route, unknownPath } from '@gregor/http'
+import { readConsoleFile } from './io/console-files.ts'
+
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.svg': 'image/svg+xml'
+}
+const index = 'index.html'
+const open = { method: 'GET', right: 'none', access: 'guests' } as const
+
+/** Relative, so that it works below the prefix of a proxy. */
+const toConsole: Answer = { status: 302, headers: { location: 'console/' }, body: '' }
+
+export const pageRoutes: readonly Route[] = [
+  {
+    ...open,
+    path: '/',
+    doc: 'Leads browsers to the console. Others get `{}`, as from a schema registry.',
+    // Old Java clients accept text/html, too.
+    handle: ({ headers }) => (headers['accept']?.includes('application/xhtml+xml') === true ? toConsole : json({}))
+  },
+  {
+    ...open,
+    path: '/console/',
+    doc: 'The console.',
+    handle: (request) => (/^[^?]*\/(?:\?|$)/.test(request.url) ? file(index, request) : toConsole)
+  },
+  {
+    ...open,
+    path: '/console/{file}',
+    doc: 'Its scripts and styles.',
+    handle: (request) => file(request.param('file'), request)
+  }
+]
+
+async function file(name: string, request: HttpRequest): Promise<Answer> {
+  const type = types[extname(name)]
+  const packed = await readConsoleFile(name)
+  if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)
+  // All other names change with their content.
+  const headers = {
+    vary: 'accept-encoding',
+    'cache-control': name === index ? 'no-cache' : 'max-age=31536000, immutable'
+  }
+  return /\bgzip\b(?!; *q=0(?![.\d]*[1-9]))/.test(request.headers['accept-encoding'] ?? '')
+    ? content(type, packed, { headers: { ...headers, 'content-encoding': 'gzip' } })
+    : content(type, await promisify(gunzip)(packed), { headers })
+}

@@ -1,0 +1,58 @@
+import type { Logger } from '@gregor/base'
+import type { HttpNode } from '@gregor/http'
+import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http/server'
+import type { PeerHandlers } from '@gregor/rpc'
+
+/** What the parts of a node contribute to HTTP. */
+export type HttpParts = Pick<HttpServiceOptions, 'node' | 'broker' | 'whyNotServing' | 'openRelay'>
+
+export interface OpenHttp {
+  readonly service: HttpService
+  readonly serve: (exchange: NodeExchange) => Promise<void>
+}
+
+/** Loads the code behind console, HTTP interface and schema registry at its first use, so that other brokers pay nothing for it. */
+export class LazyHttp {
+  readonly #open: () => Promise<OpenHttp> | undefined
+  readonly #logger: Logger
+  #opened: Promise<OpenHttp> | undefined
+  #isClosed = false
+
+  /** `open` returns undefined on a platform without HTTP. */
+  constructor(open: () => Promise<OpenHttp> | undefined, logger: Logger) {
+    this.#open = open
+    this.#logger = logger
+  }
+
+  readonly node = async (): Promise<HttpNode> => (await this.#load()).service.node
+
+  readonly serve = async (exchange: NodeExchange): Promise<void> => (await this.#load()).serve(exchange)
+
+  readonly acceptRelay: PeerHandlers['relay'] = (stream) => {
+    this.#load().then(
+      ({ service }) => service.acceptRelay(stream),
+      () => stream.close()
+    )
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#opened?.then(
+      ({ service }) => service.close(),
+      () => {}
+    )
+  }
+
+  async #load(): Promise<OpenHttp> {
+    if (!this.#isClosed) {
+      this.#opened ??= this.#open()?.catch((error: unknown) => {
+        // Perhaps there was no file descriptor: the next request tries again.
+        this.#opened = undefined
+        this.#logger.error({ err: error }, 'the code for HTTP cannot be loaded')
+        throw error
+      })
+    }
+    if (this.#opened === undefined) throw new Error(`This broker ${this.#isClosed ? 'stops' : 'has no HTTP'}.`)
+    return this.#opened
+  }
+}

@@ -1,0 +1,57 @@
+import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
+import { request as secureRequest, type RequestOptions } from 'node:https'
+import { text as readText } from 'node:stream/consumers'
+import type { LocalCluster } from '@gregor/server'
+
+export interface HttpOptions {
+  /** Default: GET, or POST with a body. */
+  readonly method?: string
+  /** Any header, also Host and Origin. */
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string | Buffer
+  /** A body of the type application/json. */
+  readonly json?: unknown
+  /** `name:password` */
+  readonly user?: string
+  readonly tls?: Pick<RequestOptions, 'ca' | 'cert' | 'key'>
+}
+
+export interface HttpReply {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly text: string
+  /** Undefined for other content types. */
+  readonly json: unknown
+}
+
+/** Where a broker serves HTTP, without a slash at the end. */
+export function urlOf({ layout }: Pick<LocalCluster, 'layout'>, broker = 1): string {
+  return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}`
+}
+
+/** Sends a request on a connection of its own, and resolves when the answer begins. */
+export function openHttp(url: string, options: HttpOptions = {}): Promise<IncomingMessage> {
+  const { json, user: auth, tls } = options
+  const body = json === undefined ? options.body : JSON.stringify(json)
+  const method = options.method ?? (body === undefined ? 'GET' : 'POST')
+  const headers = {
+    ...(json !== undefined && { 'content-type': 'application/json' }),
+    ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }),
+    ...options.headers
+  }
+  const send = url.startsWith('https:') ? secureRequest : request
+  return new Promise((resolve, reject) => {
+    send(url, { ...tls, method, headers, auth, agent: false }, resolve)
+      .on('error', reject)
+      .end(body)
+  })
+}
+
+/** Sends a request and reads its whole answer. */
+export async function http(url: string, options?: HttpOptions): Promise<HttpReply> {
+  const response = await openHttp(url, options)
+  const { statusCode, headers } = response
+  const text = await readText(response)
+  const isJson = text !== '' && /[/+]json/.test(headers['content-type'] ?? '')
+  return { status: statusCode!, headers, text, json: isJson ? JSON.parse(text) : undefined }
+}
