@@ -1,0 +1,43 @@
+import { useSignal } from '@preact/signals'
+import { useLayoutEffect } from 'preact/hooks'
+import { api, Button, Callout, Form, TextField } from '../ui/index.ts'
+import { Brand } from './brand.tsx'
+
+interface LoginProps {
+  readonly onDone: () => void
+  /** The cluster also serves those who have not logged in. */
+  readonly isOptional: boolean
+}
+
+/** Stands in place of any page, so the address that was asked for opens after the login. */
+export function Login({ onDone, isOptional }: LoginProps) {
+  const user = useSignal('')
+  const password = useSignal('')
+  useLayoutEffect(() => {
+    document.title = 'Log in · Gregor'
+    document.querySelector('input')?.focus()
+  }, [])
+  async function logIn(): Promise<void> {
+    await api.post('session', { user: user.value, password: password.value })
+    onDone()
+  }
+  return (
+    <main class="login">
+      <Brand />
+      <div class="card stack">
+        <div>
+          <h1>Log in</h1>
+          <p class="muted">Use a SCRAM user of this cluster. You get the same rights as on the Kafka port.</p>
+        </div>
+        {!isSecureContext && (
+          <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>
+        )}
+        <Form act="Log in" onAct={logIn}>
+          <TextField label="User" required autocomplete="username" value={user.value} onChange={(text) => (user.value = text)} />
+          <TextField label="Password" required secret autocomplete="current-password" value={password.value} onChange={(text) => (password.value = text)} />
+        </Form>
+      </div>
+      {isOptional && <Button kind="quiet" onClick={onDone}>Go on without a login</Button>}
+    </main>
+  )
+}

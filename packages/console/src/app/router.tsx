@@ -1,0 +1,72 @@
+import { signal, useSignalEffect, type Signal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { useErrorBoundary, useRef } from 'preact/hooks'
+import { asApiError, Button, currentPath, Empty, isConnected, Loading, Page, Text, type Pages } from '../ui/index.ts'
+import { areaOf, type Area } from './areas.ts'
+import { matchPath } from './paths.ts'
+
+const loaded = new Map<Area, Signal<Pages | 'loading' | 'failed'>>()
+
+function pagesOf(area: Area): Pages | 'loading' | 'failed' {
+  const state = loaded.get(area) ?? signal<Pages | 'loading' | 'failed'>('loading')
+  if (!loaded.has(area)) {
+    loaded.set(area, state)
+    area.load().then(
+      ({ pages }) => (state.value = pages),
+      () => (state.value = 'failed')
+    )
+  }
+  return state.value
+}
+
+/** Shows the page of the present address. Another path gives a new page, another query does not. */
+export function Router() {
+  const path = currentPath.value
+  const area = areaOf(path)
+  const pages = area === undefined ? {} : pagesOf(area)
+  if (pages === 'loading') return <Loading />
+  if (pages === 'failed') return <NotLoaded />
+  for (const [pattern, Shown] of Object.entries(pages)) {
+    const params = matchPath(pattern, path)
+    if (params === undefined) continue
+    return (
+      <Boundary key={path}>
+        <Shown params={params as never} />
+      </Boundary>
+    )
+  }
+  return (
+    <Page title="No such page">
+      <Empty title="The console has nothing at this address">
+        <a href="#/">Go to the overview</a>
+      </Empty>
+    </Page>
+  )
+}
+
+/** A browser never asks again for a module that it failed to load, so only a reload helps. */
+function NotLoaded() {
+  const wasLost = useRef(false)
+  useSignalEffect(() => {
+    if (!isConnected.value) wasLost.current = true
+    else if (wasLost.current) location.reload()
+  })
+  return <Broken reason="The broker was away, or it runs another version by now." />
+}
+
+/** Keeps the navigation alive when a page throws. */
+function Boundary({ children }: { readonly children: ComponentChildren }) {
+  const [error] = useErrorBoundary((thrown) => reportError(thrown))
+  return error === undefined ? <>{children}</> : <Broken reason={asApiError(error).message} />
+}
+
+function Broken({ reason }: { readonly reason: string }) {
+  return (
+    <Page title="This page cannot be shown">
+      <Empty title="Reload to try again">
+        <Text value={reason} />
+        <Button onClick={() => location.reload()}>Reload</Button>
+      </Empty>
+    </Page>
+  )
+}

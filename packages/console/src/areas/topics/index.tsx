@@ -1,0 +1,3 @@
+import type { Pages } from '../../ui/index.ts'
+
+export const pages: Pages = {}

@@ -1,0 +1,61 @@
+import { signal } from '@preact/signals'
+
+/** A request that failed. Status 0 means that no answer came. */
+export class ApiError extends Error {
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+/** Counts the changes that this tab asked for. What is shown is read again after each. */
+export const changes = signal(0)
+
+/** The address of `/console/api/PATH`. It is relative, so it works below any prefix of a proxy. */
+export const apiUrl = (path: string): string => `api/${path}`
+
+/** Returns the answer unread, for streams. Throws an ApiError unless it is a success. */
+async function open(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
+  const isRead = method === 'GET'
+  const response = await fetch(apiUrl(path), {
+    method,
+    cache: 'no-store',
+    signal: abort ?? null,
+    headers: { 'X-Gregor-Console': '1', ...(!isRead && { 'Content-Type': 'application/json' }) },
+    ...(!isRead && { body: JSON.stringify(body ?? {}) })
+  }).catch(() => {
+    const doubt = isRead ? '' : ' Check whether the change was made before you try again.'
+    throw new ApiError(0, `The broker did not answer.${doubt}`)
+  })
+  if (response.ok) return response
+  const { message } = (await response.json().catch(() => ({}))) as { message?: string }
+  throw new ApiError(response.status, message ?? `The request failed with status ${response.status}.`)
+}
+
+async function call<Answer>(...request: Parameters<typeof open>): Promise<Answer> {
+  const text = await (await open(...request)).text()
+  return (text === '' ? undefined : JSON.parse(text)) as Answer
+}
+
+const change =
+  (method: string) =>
+  <Answer = void>(path: string, body?: unknown): Promise<Answer> =>
+    call<Answer>(method, path, body).finally(() => changes.value++)
+
+/** Paths are those below `/console/api/`, without a slash in front. */
+export const api = {
+  open,
+  get: <Answer>(path: string, abort?: AbortSignal): Promise<Answer> => call('GET', path, undefined, abort),
+  /** A POST that changes nothing, such as a preview. */
+  ask: <Answer>(path: string, body: unknown, abort?: AbortSignal): Promise<Answer> => call('POST', path, body, abort),
+  post: change('POST'),
+  put: change('PUT'),
+  patch: change('PATCH'),
+  delete: change('DELETE')
+}
+
+export function asApiError(error: unknown): ApiError {
+  return error instanceof ApiError ? error : new ApiError(0, error instanceof Error ? error.message : String(error))
+}

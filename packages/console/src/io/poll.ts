@@ -1,0 +1,49 @@
+import { effect } from '@preact/signals'
+import { changes } from './api.ts'
+import { after, isVisible } from './clock.ts'
+import { isConnected } from './connection.ts'
+
+/** Frees the connection of a request that nobody answers. */
+const giveUpMs = 40_000
+
+export interface Poll {
+  readonly again: () => void
+  readonly stop: () => void
+}
+
+/**
+ * Runs `read` now and `everyMs` after each end, never twice at a time. It also runs after a change, and when the tab or
+ * the broker is back. With `everyMs` 0, only a change or a failure is a reason. `read` tells whether it succeeded.
+ */
+export function poll(read: (abort: AbortSignal) => Promise<boolean>, everyMs: number): Poll {
+  const stopped = new AbortController()
+  let cancelTimer = (): void => {}
+  let isReading = false
+  let isWanted = false
+  let hasFailed = false
+
+  async function run(): Promise<void> {
+    isWanted = isReading
+    if (isReading || stopped.signal.aborted) return
+    cancelTimer()
+    isReading = true
+    hasFailed = !(await read(AbortSignal.any([stopped.signal, AbortSignal.timeout(giveUpMs)])))
+    isReading = false
+    if (isWanted) again()
+    else if (everyMs > 0) cancelTimer = after(everyMs, resume)
+  }
+  const again = (): void => void run()
+  function resume(): void {
+    if (isVisible.value && isConnected.value && !isReading && (everyMs > 0 || hasFailed)) again()
+  }
+
+  const subscriptions = [changes.subscribe(again), effect(resume)]
+  return {
+    again,
+    stop() {
+      stopped.abort()
+      cancelTimer()
+      for (const unsubscribe of subscriptions) unsubscribe()
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import { signal, type Signal } from '@preact/signals'
+
+const preferences = new Map<string, Signal<string>>()
+
+/** A choice that this browser keeps. The same name gives the same signal. */
+export function preference<Value extends string>(name: string, initial: NoInfer<Value>): Signal<Value> {
+  const key = `gregor.${name}`
+  let choice = preferences.get(key)
+  if (choice === undefined) {
+    choice = signal(withStorage((storage) => storage.getItem(key)) ?? initial)
+    choice.subscribe((value) =>
+      withStorage((storage) => (value === initial ? storage.removeItem(key) : storage.setItem(key, value)))
+    )
+    preferences.set(key, choice)
+  }
+  return choice as Signal<Value>
+}
+
+/** Storage can be forbidden or full. Choices then last as long as the page. */
+function withStorage<T>(use: (storage: Storage) => T): T | undefined {
+  try {
+    return use(localStorage)
+  } catch {
+    return undefined
+  }
+}
+
+export const theme = preference<'system' | 'light' | 'dark'>('theme', 'system')
+export const timeZone = preference<'local' | 'utc'>('time-zone', 'local')
+export const letterKeys = preference<'on' | 'off'>('letter-keys', 'on')

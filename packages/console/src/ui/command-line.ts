@@ -1,0 +1,17 @@
+type Word = string | number | false | undefined
+
+/** A line for a shell. Names are quoted, so that pasting a hostile one runs nothing. False and undefined are left out. */
+export function commandLine(...words: readonly Word[]): string {
+  return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
+}
+
+function quoted(word: string): string {
+  if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
+  if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", String.raw`'\''`)}'`
+  // A terminal acts on control characters before the shell sees any quotes.
+  return `$'${word.replaceAll(/[\p{C}'\\]/gu, escapedBytes)}'`
+}
+
+function escapedBytes(character: string): string {
+  return Array.from(new TextEncoder().encode(character), (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')
+}

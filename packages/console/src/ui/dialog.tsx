@@ -1,0 +1,88 @@
+import { useSignal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { Button, type ButtonProps } from './button.tsx'
+import { Command } from './copy.tsx'
+import { TextField } from './fields.tsx'
+import { Form, type FormProps } from './form.tsx'
+import { visible } from './hidden-characters.ts'
+import { Text } from './text.tsx'
+
+interface DialogProps {
+  readonly title: string
+  readonly wide?: boolean
+  readonly onClose: () => void
+  readonly children?: ComponentChildren
+}
+
+/** Open as long as it is rendered. The focus goes to its first field, and back afterwards. */
+export function Dialog({ title, wide = false, onClose, children }: DialogProps) {
+  const element = useRef<HTMLDialogElement>(null)
+  const titleId = useId()
+  useLayoutEffect(() => {
+    const dialog = element.current
+    dialog?.showModal()
+    dialog?.querySelector<HTMLElement>(':is(input:not([type=radio]), input:checked, select, textarea):enabled')?.focus()
+    return () => dialog?.close()
+  }, [])
+  // The event comes late. That of a dialog that is gone must not close the one that took its place.
+  const closed = (event: Event): void => {
+    if ((event.target as Element).isConnected) onClose()
+  }
+  return (
+    <dialog ref={element} class={wide ? 'wide' : undefined} aria-labelledby={titleId} onClose={closed}>
+      <div class="dialog-title">
+        <h2 id={titleId}>
+          <Text value={title} />
+        </h2>
+        <Button small kind="quiet" icon="close" label="Close" onClick={onClose} />
+      </div>
+      <div class="stack">{children}</div>
+    </dialog>
+  )
+}
+
+interface ActDialogProps extends DialogProps, Omit<FormProps, 'changes' | 'onCancel'> {
+  /** The command that does the same. */
+  readonly command: string
+  /** A name that has to be typed first. */
+  readonly confirmName?: string | undefined
+}
+
+/** Asks before a change, and closes when `onAct` has succeeded. */
+export function ActDialog(props: ActDialogProps) {
+  const { title, wide = false, onClose, command, confirmName, onAct, disabled = false, children, ...form } = props
+  const typed = useSignal('')
+  // A name with hidden characters can only be copied as it is shown.
+  const isConfirmed = confirmName === undefined || visible(typed.value) === visible(confirmName)
+  async function act(): Promise<void> {
+    await onAct()
+    onClose()
+  }
+  return (
+    <Dialog title={title} wide={wide} onClose={onClose}>
+      <Form {...form} changes disabled={disabled || !isConfirmed} onAct={act} onCancel={onClose}>
+        {children}
+        {confirmName !== undefined && (
+          <TextField label={`Type ${confirmName} to confirm`} value={typed.value} onChange={(text) => (typed.value = text)} />
+        )}
+        <div class="field">
+          <small>The same on the command line</small>
+          <Command line={command} />
+        </div>
+      </Form>
+    </Dialog>
+  )
+}
+
+/** A button that opens a dialog. */
+export function DialogButton(props: ButtonProps & { readonly dialog: (close: () => void) => ComponentChildren }) {
+  const { dialog, ...button } = props
+  const isOpen = useSignal(false)
+  return (
+    <>
+      <Button {...button} onClick={() => (isOpen.value = true)} />
+      {isOpen.value && dialog(() => (isOpen.value = false))}
+    </>
+  )
+}

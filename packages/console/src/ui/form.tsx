@@ -1,0 +1,50 @@
+import { useSignal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { asApiError } from '../io/api.ts'
+import { Button, type ButtonProps } from './button.tsx'
+import { Callout } from './status.tsx'
+import { Sentence, Text } from './text.tsx'
+
+export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off' | 'disabled'> {
+  /** The words on the button. They name the act: `Delete orders`, never `OK`. */
+  readonly act: string
+  readonly danger?: boolean
+  /** What it throws is shown in the form, which keeps what was typed. */
+  readonly onAct: () => unknown
+  readonly onCancel?: () => void
+  readonly children?: ComponentChildren
+}
+
+export function Form({ act, danger = false, onAct, onCancel, children, disabled = false, ...button }: FormProps) {
+  const isBusy = useSignal(false)
+  const failure = useSignal<string | undefined>(undefined)
+  async function submit(event: Event): Promise<void> {
+    event.preventDefault()
+    event.stopPropagation()
+    if (isBusy.value) return
+    isBusy.value = true
+    failure.value = undefined
+    try {
+      await onAct()
+    } catch (error) {
+      failure.value = asApiError(error).message
+    }
+    isBusy.value = false
+  }
+  return (
+    <form class="stack" onSubmit={(event) => void submit(event)}>
+      {children}
+      {failure.value !== undefined && (
+        <Callout tone="bad">
+          <Sentence value={failure.value} />
+        </Callout>
+      )}
+      <div class="actions">
+        {onCancel && <Button onClick={onCancel}>Cancel</Button>}
+        <Button {...button} submit kind={danger ? 'danger' : 'primary'} disabled={disabled || isBusy.value}>
+          <Text value={act} />
+        </Button>
+      </div>
+    </form>
+  )
+}

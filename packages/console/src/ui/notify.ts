@@ -1,0 +1,30 @@
+import { signal } from '@preact/signals'
+import { after } from '../io/clock.ts'
+import type { Tone } from './status.tsx'
+
+interface NoticeOptions {
+  readonly tone?: Tone
+  /** Takes the act back. */
+  readonly undo?: (() => Promise<unknown>) | undefined
+  readonly undoLabel?: string
+}
+
+export interface Notice extends NoticeOptions {
+  readonly text: string
+}
+
+const plainMs = 6000
+const undoMs = 600_000
+
+export const notices = signal<readonly Notice[]>([])
+
+/** Tells what was done. A notice with `undo` or of a failure stays for ten minutes, also on other pages. */
+export function notify(text: string, options: NoticeOptions = {}): void {
+  const notice = { text, ...options }
+  notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]
+  after(options.undo !== undefined || options.tone === 'bad' ? undoMs : plainMs, () => dismiss(notice))
+}
+
+export function dismiss(notice: Notice): void {
+  notices.value = notices.value.filter((other) => other !== notice)
+}

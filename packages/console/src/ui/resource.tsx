@@ -1,0 +1,117 @@
+import { computed, signal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { api, asApiError, type ApiError } from '../io/api.ts'
+import { after, now, nowMs } from '../io/clock.ts'
+import { isConnected } from '../io/connection.ts'
+import { poll, type Poll } from '../io/poll.ts'
+import { Button } from './button.tsx'
+import { Empty } from './page.tsx'
+import { Sentence } from './text.tsx'
+import { Ago } from './time.tsx'
+
+interface Reading<Answer> {
+  /** The last answer. It stays when a later request fails. */
+  readonly data?: Answer
+  readonly error?: ApiError
+  readonly readAtMs?: number
+}
+
+export interface Resource<Answer> extends Reading<Answer> {
+  readonly isStale: boolean
+  readonly reload: () => void
+}
+
+interface ResourceOptions {
+  /** 0 reads once, and again after each change. */
+  readonly everyMs?: number
+  /** Asks by POST, for previews. */
+  readonly body?: unknown
+}
+
+/** How late an answer may be before the one that is shown counts as old. */
+const graceMs = 7000
+
+/** Reads a path below `/console/api/` and keeps it fresh. Without a path it reads nothing. */
+export function useResource<Answer>(path: string | undefined, options: ResourceOptions = {}): Resource<Answer> {
+  const { everyMs = 3000, body } = options
+  const reading = useMemo(() => signal<Reading<Answer>>({}), [path, JSON.stringify(body)])
+  const isLate = useMemo(
+    () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + graceMs),
+    [reading, everyMs]
+  )
+  const polling = useRef<Poll | undefined>(undefined)
+  useLayoutEffect(() => {
+    if (path === undefined) return undefined
+    polling.current = poll(async (abort) => {
+      try {
+        const data = await (body === undefined ? api.get<Answer>(path, abort) : api.ask<Answer>(path, body, abort))
+        reading.value = { data, readAtMs: nowMs() }
+        return true
+      } catch (thrown) {
+        if ((abort.reason as Error | undefined)?.name === 'AbortError') return false
+        const error = asApiError(thrown)
+        // What is gone or forbidden by now must not stay on the page.
+        reading.value = isFinal(error) ? { error } : { ...reading.peek(), error }
+        return false
+      }
+    }, everyMs)
+    return polling.current.stop
+  }, [reading, everyMs])
+  return {
+    ...reading.value,
+    isStale: reading.value.error !== undefined || !isConnected.value || isLate.value,
+    reload: () => polling.current?.again()
+  }
+}
+
+const isFinal = ({ status }: ApiError): boolean => status === 403 || status === 404
+
+interface LoadedProps<Answer> {
+  readonly resource: Resource<Answer>
+  readonly children: (data: Answer) => ComponentChildren
+}
+
+/** Shows an answer, or that it loads, or why it failed. An old answer is grey and tells its age. */
+export function Loaded<Answer>({ resource, children }: LoadedProps<Answer>) {
+  const { data, error, isStale, readAtMs = 0, reload } = resource
+  if (data === undefined) return error === undefined ? <Loading /> : <Failure error={error} retry={reload} />
+  return (
+    <div class={isStale ? 'stack stale' : 'stack'}>
+      {isStale && (
+        <p class="stale-note">
+          Out of date: read <Ago ms={readAtMs} />. {error && <Sentence value={error.message} />}
+        </p>
+      )}
+      {children(data)}
+    </div>
+  )
+}
+
+export function Loading() {
+  return (
+    <p class="loading" aria-busy="true">
+      Loading…
+    </p>
+  )
+}
+
+const failureTitles: Readonly<Record<number, string>> = { 403: 'You lack a right', 404: 'Not found' }
+
+function Failure({ error, retry }: { readonly error: ApiError; readonly retry: () => void }) {
+  return (
+    <Empty title={failureTitles[error.status] ?? 'This could not be read'}>
+      <p role="alert">
+        <Sentence value={error.message} />
+      </p>
+      {!isFinal(error) && <Button onClick={retry}>Try again</Button>}
+    </Empty>
+  )
+}
+
+/** `value`, once it has stayed the same for a moment: for requests while somebody types. */
+export function useSettled<Value>(value: Value, delayMs = 250): Value {
+  const [settled, setSettled] = useState(value)
+  useEffect(() => after(delayMs, () => setSettled(value)), [value, delayMs])
+  return settled
+}

@@ -1,0 +1,46 @@
+import type { ComponentChildren } from 'preact'
+import { Icon } from './icon.tsx'
+
+export type Tone = 'ok' | 'warn' | 'bad' | 'info' | 'neutral'
+
+interface Props {
+  readonly tone?: Tone
+  readonly children: ComponentChildren
+}
+
+/** A state as sign, word and colour. */
+export function Status({ tone = 'neutral', children }: Props) {
+  return (
+    <span class={`status ${tone}`}>
+      <Icon name={tone} />
+      <span>{children}</span>
+    </span>
+  )
+}
+
+/** A small label, such as `internal` or `JSON`. */
+export function Badge({ tone = 'neutral', children }: Props) {
+  return <span class={`badge ${tone}`}>{children}</span>
+}
+
+/** A box with something to know. Screen readers announce a bad one. */
+export function Callout({ tone = 'info', children }: Props) {
+  return (
+    <div class={`callout ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
+      <Icon name={tone} />
+      <div>{children}</div>
+    </div>
+  )
+}
+
+/** A bar for a share from 0 to 1, below the words that say the same. */
+export function Meter({ share, tone = 'info', children }: Props & { readonly share: number }) {
+  return (
+    <span class={`meter ${tone}`}>
+      <span>{children}</span>
+      <span class="meter-track">
+        <span style={{ width: `${Math.min(100, Math.max(0, share * 100 || 0))}%` }} />
+      </span>
+    </span>
+  )
+}

@@ -1,0 +1,95 @@
+// Builds what a browser loads of the console. Run alone, it renews dist/console and prints the sizes.
+import { createHash } from 'node:crypto'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import { rolldown } from 'rolldown'
+import { licenses } from './licenses.mjs'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+const sources = join(root, 'packages/console/src')
+const read = (path) => readFileSync(join(sources, path), 'utf8')
+
+/** Bytes after gzip. The first load is all that the first screen needs. */
+const budgets = { firstLoad: 60_000, everything: 150_000 }
+
+/** Writes each file only as NAME.gz, which keeps the package small. All names but index.html carry a hash. */
+export async function bundleConsole(folder) {
+  const output = await scripts()
+  const chunks = output.filter(({ type }) => type === 'chunk')
+  const main = chunks.find(({ isEntry }) => isEntry)
+  const overview = chunks.find(({ name }) => name === 'overview')
+  const style = hashed('styles', 'css', styles())
+  const icon = hashed('icon', 'svg', read('icon.svg'))
+  const page = {
+    fileName: 'index.html',
+    code: read('index.html').replace('main.js', main.fileName).replace('styles.css', style.fileName).replace('icon.svg', icon.fileName)
+  }
+  const files = new Map([page, style, icon, ...chunks].map(({ fileName, code }) => [fileName, gzipSync(code, { level: 9 })]))
+  const sizeOf = (names) => [...new Set(names)].reduce((sum, name) => sum + files.get(name).length, 0)
+  const sizes = {
+    firstLoad: sizeOf(withImports([page, style, icon, main, overview], chunks)),
+    everything: sizeOf(files.keys())
+  }
+  for (const [name, budget] of Object.entries(budgets)) {
+    if (sizes[name] > budget) throw new Error(`the console is too large: ${name} has ${sizes[name]} of ${budget} bytes`)
+  }
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  for (const [name, bytes] of files) writeFileSync(join(folder, `${name}.gz`), bytes)
+  writeFileSync(join(folder, 'licenses.txt'), output.find(({ fileName }) => fileName === 'licenses.txt').source)
+  return sizes
+}
+
+async function scripts() {
+  const bundle = await rolldown({
+    cwd: root,
+    input: { main: join(sources, 'main.tsx') },
+    platform: 'browser',
+    transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+    plugins: [licenses('licenses.txt')],
+    onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log)
+  })
+  const { output } = await bundle.generate({
+    format: 'esm',
+    minify: true,
+    comments: false,
+    hashCharacters: 'hex',
+    entryFileNames: '[name]-[hash].js',
+    chunkFileNames: '[name]-[hash].js',
+    codeSplitting: { groups: [{ name: 'ui', test: /console[\\/]src[\\/](?:ui|io)[\\/]|node_modules[\\/]@?preact/ }] }
+  })
+  await bundle.close()
+  return output
+}
+
+/** One sheet: that of uPlot, those of the frame in the order of their names, then those of the areas. */
+function styles() {
+  const sheetsIn = (folder) =>
+    readdirSync(join(sources, folder), { recursive: true })
+      .filter((name) => name.endsWith('.css'))
+      .sort()
+      .map((name) => read(join(folder, name)))
+  const plots = readFileSync(createRequire(sources).resolve('uplot/dist/uPlot.min.css'), 'utf8')
+  return [plots, ...sheetsIn('styles'), ...sheetsIn('areas')]
+    .join('\n')
+    .replaceAll(/\/\*.*?\*\//gs, '')
+    .replaceAll(/\s*\n\s*/g, ' ')
+}
+
+function hashed(name, extension, code) {
+  return { fileName: `${name}-${createHash('sha256').update(code).digest('hex').slice(0, 8)}.${extension}`, code }
+}
+
+/** The names of the files, and of all that they import at once. */
+function withImports(files, chunks) {
+  const names = new Set(files.map(({ fileName }) => fileName))
+  for (const name of names) {
+    for (const imported of chunks.find(({ fileName }) => fileName === name)?.imports ?? []) names.add(imported)
+  }
+  return names
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(await bundleConsole(join(root, 'dist/console')))
