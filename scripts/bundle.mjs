@@ -8,6 +8,7 @@ import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
+import { bundleConsole } from './bundle/console.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
 
@@ -72,6 +73,7 @@ await merge({
 // an ES module imports is searched for exports first, which takes long in a large file: they are in a small one.
 await merge({ input: { testing }, plugins: [withoutTls, sharedRe2js], groups: [{ name: 'test-cluster', test: /./ }] })
 copyBinaries()
+await bundleConsole(join(staging, 'console'))
 // As old as what it was made of: a build that ran meanwhile is newer.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
 // Brokers may start meanwhile: the new one takes the place of the old one at once.

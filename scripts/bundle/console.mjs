@@ -25,9 +25,14 @@ export async function bundleConsole(folder) {
   const icon = hashed('icon', 'svg', read('icon.svg'))
   const page = {
     fileName: 'index.html',
-    code: read('index.html').replace('main.js', main.fileName).replace('styles.css', style.fileName).replace('icon.svg', icon.fileName)
+    code: read('index.html')
+      .replace('main.js', main.fileName)
+      .replace('styles.css', style.fileName)
+      .replace('icon.svg', icon.fileName)
   }
-  const files = new Map([page, style, icon, ...chunks].map(({ fileName, code }) => [fileName, gzipSync(code, { level: 9 })]))
+  const files = new Map(
+    [page, style, icon, ...chunks].map(({ fileName, code }) => [fileName, gzipSync(code, { level: 9 })])
+  )
   const sizeOf = (names) => [...new Set(names)].reduce((sum, name) => sum + files.get(name).length, 0)
   const sizes = {
     firstLoad: sizeOf(withImports([page, style, icon, main, overview], chunks)),
@@ -48,7 +53,6 @@ async function scripts() {
     cwd: root,
     input: { main: join(sources, 'main.tsx') },
     platform: 'browser',
-    transform: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     plugins: [licenses('licenses.txt')],
     onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log)
   })

@@ -16,7 +16,11 @@ export function App() {
     return (
       <>
         <ConnectionNotice />
-        {principal === undefined ? <Loading /> : <Login isOptional={principal !== null} onDone={() => (wantsLogin.value = false)} />}
+        {principal === undefined ? (
+          <Loading />
+        ) : (
+          <Login isOptional={principal !== null} onDone={() => (wantsLogin.value = false)} />
+        )}
       </>
     )
   }

@@ -21,7 +21,12 @@ export const navigation: readonly { readonly heading?: string; readonly areas: r
       { path: '/topics', title: 'Topics', icon: 'topics', load: () => import('../areas/topics/index.tsx') },
       { path: '/groups', title: 'Groups', icon: 'groups', load: () => import('../areas/groups/index.tsx') },
       { path: '/schemas', title: 'Schemas', icon: 'schemas', load: () => import('../areas/schemas/index.tsx') },
-      { path: '/transactions', title: 'Transactions', icon: 'transactions', load: () => import('../areas/transactions/index.tsx') }
+      {
+        path: '/transactions',
+        title: 'Transactions',
+        icon: 'transactions',
+        load: () => import('../areas/transactions/index.tsx')
+      }
     ]
   },
   {

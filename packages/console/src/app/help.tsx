@@ -16,10 +16,25 @@ export function Help() {
   return (
     <Dialog title="Settings and keys" onClose={() => (isHelpOpen.value = false)}>
       <div class="toolbar">
-        <Segments label="Theme" value={theme.value} onChange={(value) => (theme.value = value)}
-          options={[['system', 'System'], ['light', 'Light'], ['dark', 'Dark']]} />
-        <Segments label="Times" value={timeZone.value} onChange={(value) => (timeZone.value = value)}
-          options={[['local', 'Local'], ['utc', 'UTC']]} />
+        <Segments
+          label="Theme"
+          value={theme.value}
+          onChange={(value) => (theme.value = value)}
+          options={[
+            ['system', 'System'],
+            ['light', 'Light'],
+            ['dark', 'Dark']
+          ]}
+        />
+        <Segments
+          label="Times"
+          value={timeZone.value}
+          onChange={(value) => (timeZone.value = value)}
+          options={[
+            ['local', 'Local'],
+            ['utc', 'UTC']
+          ]}
+        />
       </div>
       <dl class="fact-list">
         {Object.entries(keys).map(([key, meaning]) => (
@@ -31,8 +46,11 @@ export function Help() {
           </div>
         ))}
       </dl>
-      <Checkbox label="Use single-letter keys" value={letterKeys.value === 'on'}
-        onChange={(isOn) => (letterKeys.value = isOn ? 'on' : 'off')} />
+      <Checkbox
+        label="Use single-letter keys"
+        value={letterKeys.value === 'on'}
+        onChange={(isOn) => (letterKeys.value = isOn ? 'on' : 'off')}
+      />
     </Dialog>
   )
 }

@@ -33,11 +33,28 @@ export function Login({ onDone, isOptional }: LoginProps) {
           <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>
         )}
         <Form act="Log in" onAct={logIn}>
-          <TextField label="User" required autocomplete="username" value={user.value} onChange={(text) => (user.value = text)} />
-          <TextField label="Password" required secret autocomplete="current-password" value={password.value} onChange={(text) => (password.value = text)} />
+          <TextField
+            label="User"
+            required
+            autocomplete="username"
+            value={user.value}
+            onChange={(text) => (user.value = text)}
+          />
+          <TextField
+            label="Password"
+            required
+            secret
+            autocomplete="current-password"
+            value={password.value}
+            onChange={(text) => (password.value = text)}
+          />
         </Form>
       </div>
-      {isOptional && <Button kind="quiet" onClick={onDone}>Go on without a login</Button>}
+      {isOptional && (
+        <Button kind="quiet" onClick={onDone}>
+          Go on without a login
+        </Button>
+      )}
     </main>
   )
 }

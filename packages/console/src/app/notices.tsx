@@ -1,4 +1,16 @@
-import { Button, dismiss, Icon, lostSinceMs, notices, notify, session, Status, Text, Time, type Notice } from '../ui/index.ts'
+import {
+  Button,
+  dismiss,
+  Icon,
+  lostSinceMs,
+  notices,
+  notify,
+  session,
+  Status,
+  Text,
+  Time,
+  type Notice
+} from '../ui/index.ts'
 
 export function Notices() {
   return (

@@ -24,7 +24,12 @@ export function Sidebar({ onLogIn }: { readonly onLogIn: () => void }) {
           <div key={heading}>
             {heading && <p>{heading}</p>}
             {areas.map((area) => (
-              <a key={area.path} href={`#${area.path}`} aria-current={area === current ? 'page' : undefined} onClick={() => (isOpen.value = false)}>
+              <a
+                key={area.path}
+                href={`#${area.path}`}
+                aria-current={area === current ? 'page' : undefined}
+                onClick={() => (isOpen.value = false)}
+              >
                 <Icon name={area.icon} />
                 {area.title}
               </a>

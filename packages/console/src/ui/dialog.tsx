@@ -64,7 +64,11 @@ export function ActDialog(props: ActDialogProps) {
       <Form {...form} changes disabled={disabled || !isConfirmed} onAct={act} onCancel={onClose}>
         {children}
         {confirmName !== undefined && (
-          <TextField label={`Type ${confirmName} to confirm`} value={typed.value} onChange={(text) => (typed.value = text)} />
+          <TextField
+            label={`Type ${confirmName} to confirm`}
+            value={typed.value}
+            onChange={(text) => (typed.value = text)}
+          />
         )}
         <div class="field">
           <small>The same on the command line</small>

@@ -1,0 +1,30 @@
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { chromium } from 'playwright-core'
+
+const names = ['chromium', 'chromium-browser', 'google-chrome']
+
+/** Starts the browser that CHROMIUM names, or the one on the PATH. It reaches nothing but this machine. */
+export function launchChromium() {
+  const folders = (process.env.PATH ?? '').split(delimiter)
+  const executablePath =
+    process.env.CHROMIUM ?? names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
+  if (executablePath === undefined) {
+    throw new Error('Chromium is not on the PATH: run scripts/install-chromium.sh, or set CHROMIUM to its path')
+  }
+  return chromium.launch({
+    executablePath,
+    args: [
+      '--disable-gpu',
+      '--disable-quic',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      '--no-first-run',
+      '--no-proxy-server',
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost',
+      '--disable-lcd-text',
+      '--font-render-hinting=none'
+    ]
+  })
+}

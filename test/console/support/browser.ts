@@ -1,0 +1,74 @@
+import { afterAll, afterEach, beforeAll, expect } from '@jest/globals'
+import type { LocalCluster } from '@gregor/server'
+import type { Browser, BrowserContext, Page } from 'playwright-core'
+import { launchChromium } from '../../../scripts/console/chromium.mjs'
+
+/** The address of a page at a broker: `consoleUrl(cluster, '/topics')`. */
+export function consoleUrl({ layout }: Pick<LocalCluster, 'layout'>, path = '/', broker = 1): string {
+  return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}/console/#${path}`
+}
+
+/**
+ * One browser for the tests of a file. Each `open` gives a tab without cookies or stored choices. A test fails when its tabs
+ * asked another origin, broke the security policy, logged an error, left a rejection unhandled or got a status of 500.
+ */
+export function useBrowser(): { readonly open: (url: string) => Promise<Page> } {
+  let browser: Browser
+  const contexts: BrowserContext[] = []
+  const faults: string[] = []
+
+  beforeAll(async () => {
+    browser = await launchChromium()
+  })
+  afterEach(async () => {
+    await Promise.all(contexts.splice(0).map((context) => context.close()))
+    expect(faults.splice(0)).toEqual([])
+  })
+  afterAll(() => browser.close())
+
+  return {
+    async open(url) {
+      const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, timezoneId: 'UTC' })
+      contexts.push(context)
+      context.setDefaultTimeout(45_000)
+      await watch(context, new URL(url).origin, (fault) => faults.push(fault))
+      const page = await context.newPage()
+      await page.goto(url)
+      return page
+    }
+  }
+}
+
+async function watch(context: BrowserContext, origin: string, report: (fault: string) => void): Promise<void> {
+  await context.addInitScript(
+    `addEventListener('securitypolicyviolation', (event) => console.error('violates ' + event.violatedDirective))`
+  )
+  context.on('request', (request) => {
+    if (new URL(request.url()).origin !== origin) report(`asked another origin: ${request.url()}`)
+  })
+  context.on('response', (response) => {
+    const isMissingFile = response.status() === 404 && !response.url().includes('/api/')
+    if (response.status() === 500 || isMissingFile) report(`status ${response.status()} of ${response.url()}`)
+  })
+  context.on('console', (message) => {
+    // Chromium logs each refusal, also one that the page expects and explains.
+    if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) report(message.text())
+  })
+  context.on('weberror', (event) => report(event.error().stack ?? event.error().message))
+  context.on('dialog', (dialog) => {
+    report(`a script opened a dialog: ${dialog.message()}`)
+    void dialog.dismiss()
+  })
+}
+
+export async function logIn(page: Page, user: string, password: string): Promise<void> {
+  await page.getByLabel('User', { exact: true }).fill(user)
+  await page.getByLabel('Password').fill(password)
+  await page.keyboard.press('Enter')
+  await page.getByRole('button', { name: 'Log out' }).waitFor()
+}
+
+/** Goes to another page of the same console without loading it again. */
+export async function goTo(page: Page, path: string): Promise<void> {
+  await page.goto(new URL(`#${path}`, page.url()).href)
+}

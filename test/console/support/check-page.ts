@@ -1,0 +1,59 @@
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { expect } from '@jest/globals'
+import type { Page } from 'playwright-core'
+
+const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+
+const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
+const colours = ['color-contrast', 'link-in-text-block']
+
+/** A theme changes only colours, so the other rules run once for each width. The last look is the one that tests work in. */
+const looks = [
+  { colorScheme: 'light', width: 320, rules: colours },
+  { colorScheme: 'dark', width: 320, rules: wcag },
+  { colorScheme: 'dark', width: 1280, rules: colours },
+  { colorScheme: 'light', width: 1280, rules: wcag }
+] as const
+
+const violations = (rules: readonly string[]): string => `
+  axe.run({ runOnly: ${JSON.stringify(rules)}, resultTypes: ['violations'], preload: false }).then(({ violations }) =>
+    violations.flatMap(({ id, nodes }) => nodes
+      // An element that the page replaced during the run has no size and no colour any more.
+      .filter(({ target }) => document.querySelector(target[0]))
+      .slice(0, 3)
+      .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
+
+const scrollingSideways = `
+  [...document.querySelectorAll(innerWidth < 600 ? 'html, dialog, .table' : 'html, dialog')]
+    .filter((element) => element.scrollWidth > element.clientWidth)
+    .map((element) => element.tagName + ' scrolls sideways: ' + element.scrollWidth + ' px')`
+
+/**
+ * Checks what the tab shows now, in both themes at 320 and 1,280 px: WCAG 2.2 AA by axe, and that nothing scrolls sideways.
+ * With SCREENSHOTS=FOLDER it saves each look as NAME-THEME-WIDTH.png.
+ */
+export async function checkPage(page: Page, name: string): Promise<void> {
+  await page.locator('.loading').first().waitFor({ state: 'detached' })
+  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axeSource)
+  const faults: string[] = []
+  for (const { colorScheme, width, rules } of looks) {
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize({ width, height: 800 })
+    const look = `${name}-${colorScheme}-${width}`
+    await saveScreenshot(page, look)
+    for (const check of [violations(rules), scrollingSideways]) {
+      faults.push(...(await page.evaluate<string[]>(check)).map((fault) => `${look}: ${fault}`))
+    }
+  }
+  expect(faults).toEqual([])
+}
+
+async function saveScreenshot(page: Page, name: string): Promise<void> {
+  const folder = process.env['SCREENSHOTS']
+  if (folder === undefined) return
+  const fullPage = (await page.locator('dialog').count()) === 0
+  // Hiding the caret takes a style that the security policy refuses.
+  await page.screenshot({ path: join(folder, `${name}.png`), fullPage, caret: 'initial' })
+}
