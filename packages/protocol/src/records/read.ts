@@ -18,8 +18,21 @@ export function* recordsOf(
   options: { readonly at?: number; readonly decompressedBytesMax: number }
 ): Generator<KafkaRecord> {
   const header = readBatchHeader(buffer, options.at)
-  const reader = openRecords(buffer, header, options.decompressedBytesMax)
-  for (let left = header.count; left > 0; left--) yield readRecord(reader, header)
+  yield* readRecords(openRecords(buffer, header, options.decompressedBytesMax), header)
+}
+
+/** Like `recordsOf`, for a caller that counts its memory: `bytes` is the size of the records without compression. */
+export function openBatch(
+  buffer: Buffer,
+  header: BatchHeader,
+  { bytesMax, headersMax }: { readonly bytesMax: number; readonly headersMax: number }
+): { readonly bytes: number; readonly records: Generator<KafkaRecord> } {
+  const reader = openRecords(buffer, header, bytesMax)
+  return { bytes: reader.remaining, records: readRecords(reader, header, headersMax) }
+}
+
+function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity): Generator<KafkaRecord> {
+  for (let left = header.count; left > 0; left--) yield readRecord(reader, header, headersMax)
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)
 }
 
@@ -35,15 +48,15 @@ export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: numbe
   return reader
 }
 
-function readRecord(reader: Reader, header: BatchHeader): KafkaRecord {
+function readRecord(reader: Reader, header: BatchHeader, headersMax: number): KafkaRecord {
   try {
-    return parseRecord(reader, header)
+    return parseRecord(reader, header, headersMax)
   } catch (cause) {
     throw corrupt(header, 'a record cannot be read', cause)
   }
 }
 
-function parseRecord(reader: Reader, header: BatchHeader): KafkaRecord {
+function parseRecord(reader: Reader, header: BatchHeader, headersMax: number): KafkaRecord {
   const length = readVarint(reader)
   const end = reader.position + length
   reader.int8() // attributes of a record: none are defined
@@ -52,17 +65,18 @@ function parseRecord(reader: Reader, header: BatchHeader): KafkaRecord {
   const timestamp = hasLogAppendTime(header.attributes) ? header.maxTimestamp : header.baseTimestamp + timestampDelta
   const key = readBytes(reader)
   const value = readBytes(reader)
-  const headers = readHeaders(reader)
+  const headers = readHeaders(reader, headersMax)
   if (reader.position !== end) throw corrupt(header, `record at offset ${offset} is not of its length`)
   return { offset, timestamp, key, value, headers }
 }
 
 const NO_HEADERS: readonly RecordHeader[] = []
 
-function readHeaders(reader: Reader): readonly RecordHeader[] {
+function readHeaders(reader: Reader, countMax: number): readonly RecordHeader[] {
   const count = readVarint(reader)
   if (count === 0) return NO_HEADERS
   if (count < 0 || count * 2 > reader.remaining) throw new RangeError(`${count} headers in ${reader.remaining} bytes`)
+  if (count > countMax) throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `a record has more than ${countMax} headers`)
   const headers: RecordHeader[] = []
   for (let left = count; left > 0; left--) {
     const key = readBytes(reader)

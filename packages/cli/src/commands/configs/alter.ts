@@ -8,6 +8,8 @@ import { type Resource, connectionFor, requestName, resourceText } from './resou
 export interface ConfigChange {
   readonly set: Readonly<Record<string, string>>
   readonly unset: readonly string[]
+  /** The broker checks the change, and does not make it. */
+  readonly validateOnly?: boolean
 }
 
 /** Kafka's codes for operations on configs (KIP-339). */
@@ -40,7 +42,7 @@ export async function applyConfigs(
   ]
   const { responses } = await connection.request(IncrementalAlterConfigsApi, {
     resources: [{ ...requestName(resource), configs }],
-    validateOnly: false
+    validateOnly: change.validateOnly === true
   })
   const answer = responses[0]
   if (answer === undefined) throw new CommandError(`${resourceText(resource)}: the broker did not report a result`)

@@ -40,6 +40,8 @@ export interface MemberOptions {
   readonly subscription:
     | { readonly subscribedTopicNames: readonly string[] }
     | { readonly subscribedTopicRegex: string }
+  /** Once it has joined, the member waits for a coordinator however long that takes. */
+  readonly outlastsCoordinator?: boolean
   /** Called when `assignment` has changed. */
   readonly onAssignment?: () => void
 }
@@ -296,7 +298,9 @@ export class GroupMember {
     this.#toldOwned = undefined
     this.#trouble ??= { since: now, told: false }
     const lastedMs = now - this.#trouble.since
-    if (lastedMs > retryMs) throw new CommandError(`group ${this.#group} has no available coordinator: ${why}`)
+    const hasJoined = this.#epoch !== joining || this.#assignment.incarnation > 0
+    if (lastedMs > retryMs && !(hasJoined && this.#options.outlastsCoordinator === true))
+      throw new CommandError(`group ${this.#group} has no available coordinator: ${why}`)
     if (lastedMs > quietMs && !this.#trouble.told) {
       this.#trouble.told = true
       this.#session.remark(`group ${this.#group}: the coordinator does not answer (${why}); retrying`)

@@ -8,7 +8,7 @@ import { type TopicPartition, byTopic, partitionText } from '../../client/partit
 import { CommandError } from '../../faults.ts'
 
 /** The newest versions with topic names; later ones have ids. */
-export const fetchByNameMax = 9
+const fetchByNameMax = 9
 const commitByNameMax = 9
 /** The identity in a commit from outside the group. */
 export const noMember = { memberId: '', generationIdOrMemberEpoch: -1 }

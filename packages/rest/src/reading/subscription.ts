@@ -1,0 +1,120 @@
+import type { FetchPosition } from '@gregor/cli/client/fetch'
+import type { TopicPartition } from '@gregor/cli/client/partitions'
+import { type Assignment, GroupMember, type MemberOptions } from '@gregor/cli/commands/consume/group-member'
+import { type CommittedOffset, sendCommit } from '@gregor/cli/commands/groups/committed'
+import type { Session } from '@gregor/cli/session'
+import { ErrorCode } from '@gregor/protocol'
+import { type Begin, GroupOffsets, without } from './offsets.ts'
+import type { RecordReader } from './record-reader.ts'
+
+/** How often a member without partitions asks for some while its client waits. */
+const hurryEveryMs = 500
+
+export interface SubscriptionOptions extends MemberOptions {
+  /** For partitions in which the group has no offset. */
+  readonly begin: Begin
+  /** The last chance to commit partitions that go to another member. */
+  readonly onRevoke?: (positions: readonly FetchPosition[]) => Promise<void>
+}
+
+/** Keeps the partitions of a reader at what a consumer group assigns to it. */
+export class Subscription {
+  readonly #session: Session
+  readonly #reader: RecordReader
+  readonly #options: SubscriptionOptions
+  readonly #member: GroupMember
+  /** What the reader has. */
+  #followed: Assignment
+  #hurriedAtMs = -Infinity
+
+  constructor(session: Session, reader: RecordReader, options: SubscriptionOptions) {
+    this.#session = session
+    this.#reader = reader
+    this.#options = options
+    this.#member = new GroupMember(session, {
+      ...options,
+      outlastsCoordinator: true,
+      onAssignment() {
+        reader.wake()
+        options.onAssignment?.()
+      }
+    })
+    this.#followed = this.#member.assignment
+  }
+
+  get member(): { readonly id: string; readonly group: string } {
+    return { id: this.#member.id, group: this.#options.group }
+  }
+
+  get topics(): MemberOptions['subscription'] {
+    return this.#options.subscription
+  }
+
+  join(): Promise<void> {
+    return this.#member.join()
+  }
+
+  leave(): Promise<void> {
+    return this.#member.leave()
+  }
+
+  /** To be called before records are taken from the reader. */
+  async follow(): Promise<void> {
+    await this.#member.awake()
+    this.#member.check()
+    const { assignment } = this.#member
+    if (assignment.topics.length === 0) this.#hurry()
+    if (assignment === this.#followed) return
+    const topics = await this.#named(assignment)
+    if (topics === undefined) return
+    // Others may have read on while the member was out, and a topic with a new id has other records.
+    const keptIds =
+      assignment.incarnation === this.#followed.incarnation ? this.#followed.topics.map(({ topicId }) => topicId) : []
+    const kept = topics.filter(({ topicId }) => keptIds.includes(topicId)).flatMap(({ places }) => places)
+    const revoked = without(this.#reader.positions, kept)
+    await this.#options.onRevoke?.(revoked)
+    this.#reader.remove(revoked)
+    const given = without(
+      topics.flatMap(({ places }) => places),
+      this.#reader.positions
+    )
+    this.#reader.seek(await new GroupOffsets(this.#session, this.#options.group).orElse(given, this.#options.begin))
+    this.#member.own(assignment)
+    this.#followed = assignment
+  }
+
+  /** Resolves with false when the group has removed the member, whose positions then count no more. */
+  async commit(offsets: readonly CommittedOffset[]): Promise<boolean> {
+    const { group } = this.#options
+    const question = { what: `Group ${group} did not commit`, incarnation: this.#followed.incarnation }
+    const done = await this.#member.ask(question, async (connection, { memberId, memberEpoch }) => {
+      const identity = { memberId, generationIdOrMemberEpoch: memberEpoch }
+      const refused = await sendCommit(connection, group, { offsets, identity })
+      // A deleted topic needs no offsets.
+      const failed = refused.find(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+      return { errorCode: failed?.errorCode ?? ErrorCode.NONE, answer: true }
+    })
+    return done === true
+  }
+
+  #hurry(): void {
+    const nowMs = this.#session.clock.monotonicMs()
+    if (nowMs - this.#hurriedAtMs < hurryEveryMs) return
+    this.#hurriedAtMs = nowMs
+    this.#member.hurry()
+  }
+
+  /** Undefined while this broker does not know all topics that the coordinator has assigned. */
+  async #named({ topics }: Assignment): Promise<{ topicId: string; places: TopicPartition[] }[] | undefined> {
+    const { subscription } = this.#options
+    const known = await this.#session.cluster.metadata(
+      'subscribedTopicNames' in subscription ? subscription.subscribedTopicNames : null
+    )
+    const names = new Map<string, string | null>(known.topics.map(({ topicId, name }) => [topicId, name]))
+    if (!topics.every(({ topicId }) => names.has(topicId))) return undefined
+    return topics.map(({ topicId, partitions }) => ({
+      topicId,
+      places: partitions.map((partition) => ({ topic: names.get(topicId)!, partition }))
+    }))
+  }
+}
