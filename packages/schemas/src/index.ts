@@ -1,7 +1,17 @@
 export { schemaGuid } from './guid.ts'
+export { BoundedWorker, serveTasks } from './io/bounded-worker.ts'
 export { SchemaThread } from './io/schema-thread.ts'
 export { parseJson } from './json/parse.ts'
 export { printJson } from './json/print.ts'
-export { integerOf, isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject, sortKeys, toPlain } from './json/value.ts'
+export {
+  integerOf,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  sortKeys,
+  toPlain
+} from './json/value.ts'
 export * from './types.ts'
 export { framePayload, readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from './wire.ts'

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { Worker } from 'node:worker_threads'
+import { parentPort, Worker } from 'node:worker_threads'
 import { err, ok } from '@gregor/base'
 import type { Outcome, SchemaFault } from '../types.ts'
 
@@ -13,12 +13,12 @@ export interface WorkerLimits {
   readonly heapMb: number
 }
 
-const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other schemas. Try again.' }
+const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other requests. Try again.' }
 const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another one.' }
 
 /**
  * A thread that does one task at a time. A task that needs too much time or memory ends the thread, and the next task
- * starts a new one. The worker sends one message when it is ready, and then one for each task.
+ * starts a new one. The worker's file calls `serveTasks`.
  */
 export class BoundedWorker<Task> {
   readonly #entry: URL
@@ -97,5 +97,15 @@ export class BoundedWorker<Task> {
 
 const tooCostly = (amount: string): SchemaFault => ({
   kind: 'limit',
-  message: `The work on this schema needs more than ${amount}. Simplify the schema, or send less data at once.`
+  message: `The work needs more than ${amount}. Use a simpler schema or pattern, or less data at once.`
 })
+
+/** The side of the worker. An unexpected error ends the thread, which fails only the current task. */
+export function serveTasks(work: (task: never) => unknown): void {
+  const port = parentPort!
+  port.on(
+    'message',
+    (task: unknown) => void Promise.resolve(work(task as never)).then((answer) => port.postMessage(answer))
+  )
+  port.postMessage('ready')
+}

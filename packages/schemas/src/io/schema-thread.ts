@@ -1,4 +1,16 @@
-import type { CompatibilityQuestion, DecodeOptions, EncodeOptions, InspectOptions, Outcome, Payload, SchemaFacts, SchemaFormat, SchemaService, SchemaSource, Verdict } from '../types.ts'
+import type {
+  CompatibilityQuestion,
+  DecodeOptions,
+  EncodeOptions,
+  InspectOptions,
+  Outcome,
+  Payload,
+  SchemaFacts,
+  SchemaFormat,
+  SchemaService,
+  SchemaSource,
+  Verdict
+} from '../types.ts'
 import { BoundedWorker, type WorkerLimits } from './bounded-worker.ts'
 
 export interface SchemaTask {

@@ -1,0 +1,84 @@
+import { misfit } from '../refusal.ts'
+
+const LONG_BITS = 64n
+
+/** Reads the primitives of Avro's binary encoding. */
+export class ByteReader {
+  readonly #bytes: Buffer
+  #at = 0
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  }
+
+  get left(): number {
+    return this.#bytes.length - this.#at
+  }
+
+  long(): bigint {
+    let zigzag = 0n
+    for (let shift = 0n; shift < LONG_BITS; shift += 7n) {
+      const byte = this.#bytes[this.#at++] ?? endsEarly()
+      zigzag |= BigInt(byte & 0x7f) << shift
+      if (byte < 0x80) return BigInt.asIntN(64, (zigzag >> 1n) ^ -(zigzag & 1n))
+    }
+    return misfit('The data has a number of more than 64 bits.')
+  }
+
+  /** A length, a count or an index. Most fit one byte, which needs no BigInt. */
+  count(): number {
+    const byte = this.#bytes[this.#at] ?? endsEarly()
+    if (byte >= 0x80) return Number(this.long())
+    this.#at++
+    return (byte >> 1) ^ -(byte & 1)
+  }
+
+  bytes(length = this.count()): Buffer {
+    if (length < 0 || length > this.left) endsEarly()
+    return this.#bytes.subarray(this.#at, (this.#at += length))
+  }
+}
+
+const endsEarly = (): never => misfit('The data ends before its schema does.')
+
+/** Writes the primitives of Avro's binary encoding. */
+export class ByteWriter {
+  /** Set it back to undo what was written since. */
+  length = 0
+  #buffer = Buffer.allocUnsafe(256)
+
+  long(value: bigint | number): void {
+    let zigzag = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n)
+    const buffer = this.#withRoom(10)
+    for (; zigzag >= 0x80n; zigzag >>= 7n) buffer[this.length++] = Number(zigzag & 0x7fn) | 0x80
+    buffer[this.length++] = Number(zigzag)
+  }
+
+  float(value: number): void {
+    this.length = this.#withRoom(4).writeFloatLE(value, this.length)
+  }
+
+  double(value: number): void {
+    this.length = this.#withRoom(8).writeDoubleLE(value, this.length)
+  }
+
+  fixed(bytes: Uint8Array): void {
+    this.#withRoom(bytes.length).set(bytes, this.length)
+    this.length += bytes.length
+  }
+
+  bytes(bytes: Uint8Array): void {
+    this.long(bytes.length)
+    this.fixed(bytes)
+  }
+
+  finish(): Uint8Array {
+    return new Uint8Array(this.#buffer.subarray(0, this.length))
+  }
+
+  #withRoom(room: number): Buffer {
+    const needed = this.length + room
+    if (needed > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], needed * 2)
+    return this.#buffer
+  }
+}

@@ -1,0 +1,61 @@
+import type { Json, JsonObject } from '../json/value.ts'
+
+export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
+
+interface Annotated {
+  /** The attributes that do not change how data is encoded, `logicalType` among them. */
+  readonly properties: JsonObject
+}
+
+export interface Named extends Annotated {
+  /** For a type, names and aliases include the namespace. */
+  readonly name: string
+  readonly aliases: readonly string[]
+  readonly doc: string | undefined
+}
+
+export interface Field extends Named {
+  readonly type: AvroType
+  readonly default: Json | undefined
+  readonly order: string
+}
+
+export interface RecordType extends Named {
+  readonly kind: 'record'
+  readonly isError: boolean
+  /** Set after the record has its name, because fields may refer to it. */
+  fields: readonly Field[]
+}
+
+export interface EnumType extends Named {
+  readonly kind: 'enum'
+  readonly symbols: readonly string[]
+  readonly default: string | undefined
+}
+
+export interface UnionType {
+  readonly kind: 'union'
+  readonly branches: readonly AvroType[]
+}
+
+export type NamedType = RecordType | EnumType | (Named & { readonly kind: 'fixed'; readonly size: number })
+
+export type AvroType =
+  | NamedType
+  | UnionType
+  | (Annotated & { readonly kind: 'array' | 'map'; readonly element: AvroType })
+  | (Annotated & { readonly kind: (typeof primitives)[number] })
+
+export interface AvroSchema {
+  readonly root: AvroType
+  /** The types that references define. */
+  readonly imported: ReadonlySet<NamedType>
+}
+
+export const elementKeys = { array: 'items', map: 'values' } as const
+
+/** Data may nest this deep. */
+export const DEPTH_MAX = 500
+
+/** The name of a type as a branch of a union. */
+export const nameOf = (type: AvroType): string => ('name' in type ? type.name : type.kind)

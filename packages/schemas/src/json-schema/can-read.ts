@@ -1,0 +1,112 @@
+import type { Comparison, Finding } from '../language.ts'
+import { PairMemory } from '../pair-memory.ts'
+import { readArray } from './array-rules.ts'
+import { readCondition, readExclusiveness, readNot, readUnevaluatedItems } from './logic-rules.ts'
+import { type JsonSchema, kinds, type Shape } from './model.ts'
+import { readObject, readUnevaluated } from './object-rules.ts'
+import { describeKinds, readBounds, readKinds, readMultiple, readPattern, readValues } from './scalar-rules.ts'
+import { flatten, stricter, type Walk, type Written, writtenBy } from './written.ts'
+
+const rules = [
+  readValues,
+  readBounds,
+  readMultiple,
+  readPattern,
+  readArray,
+  readObject,
+  readUnevaluated,
+  readUnevaluatedItems,
+  readNot,
+  readCondition
+]
+const shapesOfKinds = new Map(kinds.map((kind) => [kind, { path: '', kinds: [kind] }]))
+
+/**
+ * Looks for a proof that each value of the writer fits the reader, and reports where it finds none. As in other
+ * registries, a `oneOf` may gain branches even if they overlap, and `format` is only an annotation.
+ */
+export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: Comparison): readonly Finding[] {
+  return new Inclusion(comparison).walk.read(reader.root, [writer.root])
+}
+
+class Inclusion {
+  readonly walk: Walk
+  readonly #pairs = new PairMemory()
+
+  constructor(comparison: Comparison) {
+    this.walk = { ...comparison, read: (reader, writers) => this.#read(reader, flatten(writers)) }
+  }
+
+  #read(reader: Shape, writers: readonly Shape[]): readonly Finding[] {
+    return flatten([reader]).flatMap((part) => this.#readPart(part, writers))
+  }
+
+  /** Looks only at the reader's own keywords, not at the shapes that it includes. */
+  #readPart(reader: Shape, writers: readonly Shape[]): readonly Finding[] {
+    this.walk.budget.spend(1 + writers.length)
+    return this.#pairs.compare([reader, ...writers], () => {
+      const written = writtenBy(writers)
+      if (written.kinds.length === 0) return []
+      if (reader.choice !== undefined) return this.#readChoice(reader, reader.choice.branches, written)
+      const wrongKinds = readKinds(reader, written, this.walk)
+      const findings = wrongKinds.length > 0 ? wrongKinds : rules.flatMap((rule) => rule(reader, written, this.walk))
+      if (findings.length === 0) return []
+      return this.#readEach(reader, casesByChoice(writers)) ?? findings
+    })
+  }
+
+  #readChoice(reader: Shape, branches: readonly Shape[], written: Written): readonly Finding[] {
+    const overlap = readExclusiveness(reader, written.shapes, this.walk)
+    if (overlap.length > 0) return overlap
+    if (written.shapes.some((writer) => this.#matchesInOrder(branches, writer))) return []
+    const byChoice = this.#readEach(reader, casesByChoice(written.shapes))
+    if (byChoice !== undefined) return byChoice
+
+    let closest: readonly Finding[] | undefined
+    for (const branch of branches) {
+      this.walk.budget.spend()
+      if (!writtenBy(flatten([branch])).kinds.some((kind) => written.kinds.includes(kind))) continue
+      const findings = this.#read(branch, written.shapes)
+      if (findings.length === 0) return []
+      if (findings.length < (closest?.length ?? Infinity)) closest = findings
+    }
+    const demand = `refuses ${closest === undefined ? 'the' : 'some values of the'} type ${describeKinds(written.kinds)} in all branches`
+    return (
+      this.#readEach(reader, casesByValue(written)) ?? [
+        stricter('SUM_TYPE_NARROWED', reader, demand, this.walk),
+        ...(closest ?? [])
+      ]
+    )
+  }
+
+  /** Most versions keep their branches in order. Seeing that spares trying each against each. */
+  #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
+    if (choice === undefined || choice.branches.length > branches.length) return false
+    return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)
+  }
+
+  /** The findings of the first case that has any. Undefined if the writer could not be taken apart. */
+  #readEach(reader: Shape, cases: readonly Shape[][] | undefined): readonly Finding[] | undefined {
+    if (cases === undefined) return undefined
+    for (const writers of cases) {
+      const findings = this.#readPart(reader, writers)
+      if (findings.length > 0) return findings
+    }
+    return []
+  }
+}
+
+/** One case for each branch of the writer's first choice. */
+function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
+  const first = writers.find(({ choice }) => choice !== undefined)
+  return first?.choice!.branches.map((branch) =>
+    [...new Set([...writers, ...flatten([branch])])].filter((writer) => writer !== first)
+  )
+}
+
+/** One case for each kind that the writer allows, or else for each of its values. */
+function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
+  if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
+  if (values === undefined || values.size === 1) return undefined
+  return [...values].map((entry) => [...shapes, { path: '', values: new Map([entry]) }])
+}

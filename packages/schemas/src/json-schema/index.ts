@@ -1,0 +1,37 @@
+import { isUtf8 } from 'node:buffer'
+import { printJson } from '../json/print.ts'
+import { isJsonObject, type Json, sortKeys } from '../json/value.ts'
+import type { Language } from '../language.ts'
+import { misfit, payloadJson } from '../refusal.ts'
+import { canReadJson } from './can-read.ts'
+import type { JsonSchema } from './model.ts'
+import { parseJsonSchema } from './parse.ts'
+import { compileValidator } from './validator.ts'
+
+export const jsonSchema: Language<JsonSchema> = {
+  parse: parseJsonSchema,
+  describe({ json }, normalize) {
+    const content = printJson(sortKeys(json))
+    const title = isJsonObject(json) ? json.get('title') : undefined
+    return {
+      text: normalize ? content : printJson(json),
+      content,
+      recordName: typeof title === 'string' ? title : undefined
+    }
+  },
+  canRead: canReadJson,
+  codec({ root }) {
+    let validate: ((json: Json) => void) | undefined
+    return {
+      // What is stored is shown even if it does not fit, as deserializers do by default.
+      decode: ({ bytes }) =>
+        isUtf8(bytes) ? printJson(payloadJson(Buffer.from(bytes).toString())) : misfit('The data is not UTF-8.'),
+      encode(text) {
+        const json = payloadJson(text)
+        validate ??= compileValidator(root)
+        validate(json)
+        return { bytes: new TextEncoder().encode(printJson(json)) }
+      }
+    }
+  }
+}

@@ -1,0 +1,90 @@
+import { printJson } from '../json/print.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber, sortKeys } from '../json/value.ts'
+
+/** Each value is of exactly one kind: `number` stands for the numbers that are no integers. */
+export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const
+export type Kind = (typeof kinds)[number]
+
+/** The keywords that count characters, items or properties. */
+export const countKeywords = [
+  'minLength',
+  'maxLength',
+  'minItems',
+  'maxItems',
+  'minProperties',
+  'maxProperties',
+  'minContains',
+  'maxContains'
+] as const
+export const numberKeywords = ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'] as const
+export type LimitKeyword = (typeof countKeywords)[number] | (typeof numberKeywords)[number]
+
+/** The keywords that hold one schema, and mean the same in all drafts. */
+export const childKeywords = [
+  'additionalProperties',
+  'propertyNames',
+  'unevaluatedProperties',
+  'unevaluatedItems',
+  'contains',
+  'not',
+  'if',
+  'then',
+  'else'
+] as const
+export type ChildKeyword = (typeof childKeywords)[number]
+
+/** A schema or a part of one, in the terms of draft 2020-12 whatever its own draft. References make it a graph. */
+export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partial<Record<ChildKeyword, Shape>> {
+  /** Where it stands, such as `#/properties/id`. */
+  readonly path: string
+  kinds?: readonly Kind[]
+  /** From `enum` and `const`, by `valueKey`. */
+  values?: ReadonlyMap<string, Json>
+  hasDefault?: boolean
+  pattern?: string
+  prefixItems?: readonly Shape[]
+  items?: Shape
+  uniqueItems?: boolean
+  properties?: ReadonlyMap<string, Shape>
+  patternProperties?: ReadonlyMap<string, Shape>
+  required?: readonly string[]
+  dependentSchemas?: ReadonlyMap<string, Shape>
+  ref?: Shape
+  allOf?: readonly Shape[]
+  /** A shape with a choice has nothing else. It stands in `allOf` of the shape that had the keyword. */
+  choice?: { readonly keyword: 'anyOf' | 'oneOf'; readonly branches: readonly Shape[] }
+}
+
+export interface JsonSchema {
+  readonly json: Json
+  readonly root: Shape
+}
+
+export function kindOf(json: Json): Kind {
+  if (json === null) return 'null'
+  if (json instanceof JsonNumber) return Number.isInteger(json.value) ? 'integer' : 'number'
+  if (typeof json === 'object') return isJsonObject(json) ? 'object' : 'array'
+  return typeof json === 'string' ? 'string' : 'boolean'
+}
+
+/** Equal for equal values, such as `1` and `1.0`. */
+export function valueKey(json: Json): string {
+  if (json instanceof JsonNumber && Math.abs(json.value) <= Number.MAX_SAFE_INTEGER) return String(json.value)
+  return isJsonArray(json) ? `[${json.map(valueKey).join()}]` : printJson(sortKeys(json))
+}
+
+/** Many patterns are valid only without the flag that others need. Undefined for syntax that JavaScript lacks. */
+export function compileRegExp(pattern: string): RegExp | undefined {
+  for (const flags of ['u', '']) {
+    try {
+      return new RegExp(pattern, flags)
+    } catch {
+      continue
+    }
+  }
+  return undefined
+}
+
+/** The words of `type` for these kinds. */
+export const typeNames = (kinds: readonly Kind[]): Kind[] =>
+  kinds.filter((kind) => kind !== 'integer' || !kinds.includes('number'))

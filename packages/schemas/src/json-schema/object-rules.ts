@@ -1,0 +1,157 @@
+import type { Finding } from '../language.ts'
+import { compileRegExp, type Shape, valueKey } from './model.ts'
+import { allowsNothing, flatten, stricter, type Walk, type Written } from './written.ts'
+
+const OR_LENIENT = `or set "compatibilityPolicy": "LENIENT" in the subject's config.`
+const A_STRING: Shape = { path: '', kinds: ['string'] }
+const AN_OBJECT: Shape = { path: '', kinds: ['object'] }
+
+export function readObject(reader: Shape, written: Written, walk: Walk): Finding[] {
+  if (!written.kinds.includes('object')) return []
+  return [readRequired, readDeclared, readUndeclared, readNames, readDependents].flatMap((rule) =>
+    rule(reader, written.shapes, walk)
+  )
+}
+
+/** A required property with a default passes, as in other registries: their deserializers fill it in. */
+function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
+  if (reader.required === undefined) return []
+  const promised = new Set(writers.flatMap(({ required = [] }) => required))
+  const advice = walk.readerIsNew ? 'Make it optional, or give it a default.' : 'Keep it required.'
+  return reader.required
+    .filter(
+      (name) => !promised.has(name) && !flatten([reader.properties?.get(name)]).some(({ hasDefault }) => hasDefault)
+    )
+    .map((name) => ({
+      code: 'REQUIRED_ATTRIBUTE_ADDED',
+      text: `At ${reader.path}, ${walk.readerName} requires the property "${name}", but ${walk.writerName} does not. ${advice}`
+    }))
+}
+
+/** The properties that either side names. */
+function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
+  return declaredNames([reader, ...writers]).flatMap((name) => {
+    walk.budget.spend()
+    const inReader = declares(reader, name)
+    const inWriter = writers.some((writer) => declares(writer, name))
+    const expected = shapesOfProperty(reader, name)
+    const given = writtenProperty(writers, name)
+    const findings = expected.flatMap((shape) => walk.read(shape, given))
+    if (findings.length === 0 || (inReader && inWriter)) return findings
+    // A choice of the writer may still name the property. It is judged when the choice has been taken apart.
+    if (walk.policy === 'LENIENT' && !(inReader && writers.some(({ choice }) => choice))) return []
+    if (inReader) return [unknownToOpenWriter(reader, name, walk)]
+    return expected.some(allowsNothing) ? [unknownToClosedReader(reader, name, walk)] : findings
+  })
+}
+
+function unknownToOpenWriter({ path }: Shape, name: string, { readerName, writerName }: Walk): Finding {
+  const text =
+    `At ${path}, ${readerName} has the property "${name}" and ${writerName} lacks it. That model is open, so its data ` +
+    `may hold something else under this name. Use "additionalProperties": false from the first version on, ${OR_LENIENT}`
+  return { code: 'PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', text }
+}
+
+function unknownToClosedReader({ path }: Shape, name: string, { readerName, writerName, readerIsNew }: Walk): Finding {
+  const text =
+    `At ${path}, ${writerName} has the property "${name}", which ${readerName} refuses because its model is closed ` +
+    `("additionalProperties": false). ${readerIsNew ? 'Keep the property' : 'Use the level BACKWARD'}, ${OR_LENIENT}`
+  return { code: 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL', text }
+}
+
+/** The properties that neither side names. Two different patterns are taken to match different names. */
+function readUndeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
+  const patterns = new Set([reader, ...writers].flatMap((shape) => [...(shape.patternProperties?.keys() ?? [])]))
+  return [...patterns, undefined].flatMap((pattern) => {
+    const shapeOf = (shape: Shape) =>
+      (pattern === undefined ? undefined : shape.patternProperties?.get(pattern)) ?? shape.additionalProperties
+    const expected = shapeOf(reader)
+    if (expected === undefined) return []
+    const findings = walk.read(
+      expected,
+      orUnevaluated(
+        writers.flatMap((writer) => shapeOf(writer) ?? []),
+        writers
+      )
+    )
+    if (findings.length === 0 || !allowsNothing(expected)) return findings
+    return walk.policy === 'LENIENT'
+      ? []
+      : [stricter('ADDITIONAL_PROPERTIES_REMOVED', reader, 'refuses additional properties', walk)]
+  })
+}
+
+function readNames(reader: Shape, writers: readonly Shape[], walk: Walk): readonly Finding[] {
+  if (reader.propertyNames === undefined) return []
+  const closed = writers.find(
+    (writer) => writer.additionalProperties && allowsNothing(writer.additionalProperties) && !writer.patternProperties
+  )
+  const names = closed && { path: '', values: new Map(declaredNames([closed]).map((name) => [valueKey(name), name])) }
+  return walk.read(reader.propertyNames, [A_STRING, names, ...writers.map(({ propertyNames }) => propertyNames)])
+}
+
+function readDependents(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
+  return [...(reader.dependentSchemas ?? [])].flatMap(([name, dependent]) => {
+    if (writtenProperty(writers, name).some(allowsNothing)) return []
+    return walk.read(dependent, [AN_OBJECT, ...writers, ...writers.map((writer) => writer.dependentSchemas?.get(name))])
+  })
+}
+
+/** `unevaluatedProperties` applies to what the reader names nowhere, also not in the shapes that it includes. */
+export function readUnevaluated(reader: Shape, { shapes, kinds }: Written, walk: Walk): Finding[] {
+  const { path, unevaluatedProperties } = reader
+  if (unevaluatedProperties === undefined || !kinds.includes('object')) return []
+  const parts = withAlternatives([reader])
+  if (parts.some((part) => part.additionalProperties || (part !== reader && part.unevaluatedProperties))) return []
+  const anything: Shape = { path }
+  const merged = (keyword: 'properties' | 'patternProperties') =>
+    new Map(parts.flatMap((part) => [...(part[keyword]?.keys() ?? [])].map((key) => [key, anything])))
+  const whole = {
+    path,
+    properties: merged('properties'),
+    patternProperties: merged('patternProperties'),
+    additionalProperties: unevaluatedProperties
+  }
+  return [...readDeclared(whole, shapes, walk), ...readUndeclared(whole, shapes, walk)]
+}
+
+/** All shapes that may apply to the same value as the given ones. */
+function withAlternatives(shapes: readonly Shape[]): Shape[] {
+  const all = new Set(shapes)
+  for (const shape of all) {
+    const { ref, allOf = [], choice, dependentSchemas } = shape
+    for (const part of [
+      ref,
+      shape.if,
+      shape.then,
+      shape.else,
+      ...allOf,
+      ...(choice?.branches ?? []),
+      ...(dependentSchemas?.values() ?? [])
+    ]) {
+      if (part !== undefined) all.add(part)
+    }
+  }
+  return [...all]
+}
+
+const declares = (shape: Shape, name: string): boolean => shape.properties?.has(name) ?? false
+
+const declaredNames = (shapes: readonly Shape[]): string[] => [
+  ...new Set(shapes.flatMap((shape) => [...(shape.properties?.keys() ?? [])]))
+]
+
+function shapesOfProperty({ properties, patternProperties, additionalProperties }: Shape, name: string): Shape[] {
+  const shapes = properties?.has(name) ? [properties.get(name)!] : []
+  for (const [pattern, shape] of patternProperties ?? []) if (compileRegExp(pattern)?.test(name)) shapes.push(shape)
+  return shapes.length === 0 && additionalProperties !== undefined ? [additionalProperties] : shapes
+}
+
+function writtenProperty(writers: readonly Shape[], name: string): Shape[] {
+  const shapes = writers.flatMap((writer) => shapesOfProperty(writer, name))
+  if (shapes.length > 0 || withAlternatives(writers).some((shape) => declares(shape, name))) return shapes
+  return orUnevaluated(shapes, writers)
+}
+
+const orUnevaluated = (shapes: Shape[], writers: readonly Shape[]): Shape[] =>
+  shapes.length > 0 ? shapes : writers.flatMap(({ unevaluatedProperties }) => unevaluatedProperties ?? [])

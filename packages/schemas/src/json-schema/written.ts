@@ -1,0 +1,55 @@
+import type { Json } from '../json/value.ts'
+import type { Comparison, Finding } from '../language.ts'
+import { type Kind, kindOf, kinds, type Shape } from './model.ts'
+
+/** What is known about a value of the writer: it fits all of these shapes. */
+export interface Written {
+  readonly shapes: readonly Shape[]
+  /** Empty if there is no such value. */
+  readonly kinds: readonly Kind[]
+  /** All that it can be, if an `enum` says so. */
+  readonly values: ReadonlyMap<string, Json> | undefined
+}
+
+/** What the rules for single keywords get, to compare the parts of a value. */
+export interface Walk extends Comparison {
+  read(reader: Shape, writers: readonly (Shape | undefined)[]): readonly Finding[]
+}
+
+/** The given shapes, and all that they include by `$ref` and `allOf`. */
+export function flatten(shapes: readonly (Shape | undefined)[]): Shape[] {
+  const all = new Set(shapes.filter((shape) => shape !== undefined))
+  for (const { ref, allOf = [] } of all) {
+    if (ref !== undefined) all.add(ref)
+    for (const part of allOf) all.add(part)
+  }
+  return [...all]
+}
+
+/** `shapes` are flattened already. */
+export function writtenBy(shapes: readonly Shape[]): Written {
+  const allowed = kinds.filter((kind) => shapes.every((shape) => shape.kinds?.includes(kind) ?? true))
+  const enumerated = shapes.findLast(({ values }) => values !== undefined)?.values
+  if (enumerated === undefined) return { shapes, kinds: allowed, values: undefined }
+  const values = [...enumerated].filter(
+    ([key, value]) => allowed.includes(kindOf(value)) && shapes.every((shape) => shape.values?.has(key) ?? true)
+  )
+  return {
+    shapes,
+    kinds: allowed.filter((kind) => values.some(([, value]) => kindOf(value) === kind)),
+    values: new Map(values)
+  }
+}
+
+export const allowsNothing = (shape: Shape): boolean => shape.kinds?.length === 0
+
+/** The reader asks for something that the writer does not promise. */
+export function stricter(
+  code: string,
+  { path }: Shape,
+  demand: string,
+  { readerName, writerName, readerIsNew }: Comparison
+): Finding {
+  const advice = `At this compatibility level, a new version cannot be ${readerIsNew ? 'stricter' : 'looser'}.`
+  return { code, text: `At ${path}, ${readerName} ${demand}, but ${writerName} does not. ${advice}` }
+}

@@ -1,0 +1,186 @@
+import { groupBy } from '@gregor/base'
+import type { Comparison, Finding } from '../language.ts'
+import { listed } from '../lists.ts'
+import type { ProtoSchema } from './link.ts'
+import { allMessages, entryNameOf, entryOf, type Field, isMapEntry, type Message, optionText } from './model.ts'
+import type { MessageType, Symbols, Type } from './symbols.ts'
+
+/** The types of one group can read each other. */
+const groups = [
+  ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
+  ['sint32', 'sint64'],
+  ['string', 'bytes'],
+  ['fixed32', 'sfixed32'],
+  ['fixed64', 'sfixed64']
+]
+
+/** Refuses what other registries refuse. Changes that they let pass although they can break readers are warnings. */
+export function canReadProto(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison): Finding[] {
+  return new Difference(reader, writer, comparison).findings()
+}
+
+class Difference {
+  readonly #reader: ProtoSchema
+  readonly #writer: ProtoSchema
+  readonly #comparison: Comparison
+  readonly #findings: Finding[] = []
+  /** The messages to compare, by their names in reader and writer. Fields add those of imported files. */
+  readonly #pairs = new Map<string, [MessageType, MessageType]>()
+
+  constructor(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison) {
+    this.#reader = reader
+    this.#writer = writer
+    this.#comparison = comparison
+  }
+
+  findings(): Finding[] {
+    const [read, written] = [this.#reader.file.package, this.#writer.file.package]
+    if (read !== written) {
+      return [
+        {
+          code: 'PACKAGE_CHANGED',
+          text: `The package ${this.#differs(`"${read}"`, `"${written}"`)}. Keep it, or use another subject.`
+        }
+      ]
+    }
+    this.#pairMessages()
+    for (const [reader, writer] of this.#pairs.values()) {
+      this.#fields(reader, writer)
+      this.#oneofs(reader.name, reader.message, writer.message)
+    }
+    return this.#findings
+  }
+
+  #pairMessages(): void {
+    const { readerName, writerName, readerIsNew } = this.#comparison
+    const advice = readerIsNew
+      ? 'Keep it, because records may hold it.'
+      : 'The level BACKWARD_TRANSITIVE allows new messages.'
+    for (const { name, message } of allMessages(this.#writer.file)) {
+      if (isMapEntry(message)) continue
+      const reader = this.#reader.symbols.find(`.${name}`)
+      if (reader?.kind === 'message') this.#pair(reader, { kind: 'message', name, message })
+      else
+        this.#refuse('MESSAGE_REMOVED', `The message ${name} is in ${writerName}, but not in ${readerName}. ${advice}`)
+    }
+  }
+
+  #pair(reader: MessageType, writer: MessageType): void {
+    this.#pairs.set(`${reader.name} ${writer.name}`, [reader, writer])
+  }
+
+  #fields(reader: MessageType, writer: MessageType): void {
+    const { readerName, writerName, budget } = this.#comparison
+    const [read, written] = [byNumber(reader.message), byNumber(writer.message)]
+    const numbers = new Map(writer.message.fields.map(({ name, number }) => [name, number]))
+    for (const field of reader.message.fields) {
+      budget.spend()
+      const subject = `The field ${reader.name}.${field.name}`
+      const other = written.get(field.number)
+      const number = numbers.get(field.name) ?? field.number
+      if (isRequired(field) && !(other && isRequired(other))) {
+        this.#refuse(
+          'REQUIRED_FIELD_ADDED',
+          `${subject} is required in ${readerName}, but not in ${writerName}. Only optional fields can come and go.`
+        )
+      }
+      if (number !== field.number) {
+        this.#warn(
+          'FIELD_NUMBER_CHANGED',
+          `${subject} ${this.#differs(`number ${field.number}`, `number ${number}`)}, so its values get lost.`
+        )
+      }
+      if (other === undefined) continue
+      const type = typeOf(field, reader.name, this.#reader.symbols)
+      this.#types(subject, type, typeOf(other, writer.name, this.#writer.symbols))
+      this.#labelsAndNames(subject, field, other, type)
+    }
+    for (const { name } of writer.message.fields.filter((field) => isRequired(field) && !read.has(field.number))) {
+      this.#refuse(
+        'REQUIRED_FIELD_REMOVED',
+        `The field ${writer.name}.${name} is required in ${writerName}, but ${readerName} lacks it. Only optional fields can come and go.`
+      )
+    }
+  }
+
+  #types(subject: string, reader: Type, writer: Type): void {
+    const refuse = (code: string) =>
+      this.#refuse(
+        code,
+        `${subject} ${this.#differs(reader.name, writer.name)}. Keep its type, or add a field with a new number.`
+      )
+    if (reader.kind === 'message' && writer.kind === 'message') {
+      if (reader.name === writer.name || (isMapEntry(reader.message) && isMapEntry(writer.message)))
+        this.#pair(reader, writer)
+      else refuse('FIELD_NAMED_TYPE_CHANGED')
+    } else if (reader.kind === 'message' || writer.kind === 'message') refuse('FIELD_KIND_CHANGED')
+    else if (groupOf(reader) !== groupOf(writer)) refuse('FIELD_SCALAR_KIND_CHANGED')
+  }
+
+  #labelsAndNames(subject: string, reader: Field, writer: Field, type: Type): void {
+    if (reader.name !== writer.name) {
+      this.#warn(
+        'FIELD_NAME_CHANGED',
+        `${subject} is named ${writer.name} in ${this.#comparison.writerName}, so their JSON forms differ.`
+      )
+    }
+    const isNumeric = type.kind !== 'message' && groupOf(type) !== 'string'
+    if (!isNumeric || (reader.label === 'repeated') === (writer.label === 'repeated')) return
+    const text =
+      `${subject} ${this.#differs(reader.label ?? 'singular', writer.label ?? 'singular')}. ` +
+      'Repeated numbers are encoded differently, so add a field with a new number.'
+    if (reader.label !== undefined && writer.label !== undefined) this.#refuse('FIELD_NUMERIC_LABEL_CHANGED', text)
+    else this.#warn('FIELD_NUMERIC_LABEL_CHANGED', text)
+  }
+
+  #oneofs(owner: string, reader: Message, writer: Message): void {
+    const { readerName, writerName, readerIsNew } = this.#comparison
+    const [read, written] = [byNumber(reader), byNumber(writer)]
+    const writtenOneofs = groupBy(writer.fields, ({ oneof }) => oneof)
+    for (const [oneof, fields] of groupBy(reader.fields, (field) => field.oneof)) {
+      if (oneof === undefined) continue
+      const subject = `The oneof ${owner}.${oneof} in ${readerName}`
+      const lost = writtenOneofs.get(oneof)?.filter(({ number }) => !read.has(number)) ?? []
+      if (lost.length > 0) {
+        const advice = readerIsNew ? 'Keep its fields.' : 'The level BACKWARD_TRANSITIVE allows new fields in a oneof.'
+        this.#refuse('ONEOF_FIELD_REMOVED', `${subject} lacks ${namesOf(lost)}, which ${writerName} may set. ${advice}`)
+      }
+      const known = fields.flatMap(({ number }) => written.get(number) ?? [])
+      if (new Set(known.map((field) => field.oneof ?? field.number)).size > 1) {
+        const code = writtenOneofs.has(oneof) ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF'
+        this.#refuse(
+          code,
+          `${subject} keeps only one of ${namesOf(known)}, but ${writerName} may set several. Leave these fields where they were.`
+        )
+      }
+    }
+  }
+
+  #differs(read: string, written: string): string {
+    const { readerName, writerName, readerIsNew } = this.#comparison
+    const sides = [`${read} in ${readerName}`, `${written} in ${writerName}`]
+    return `is ${(readerIsNew ? sides.toReversed() : sides).join(' and ')}`
+  }
+
+  #refuse(code: string, text: string): void {
+    this.#findings.push({ code, text })
+  }
+
+  #warn(code: string, text: string): void {
+    this.#findings.push({ code, text, isWarning: true })
+  }
+}
+
+function typeOf(field: Field, scope: string, symbols: Symbols): Type {
+  if (field.keyType === undefined) return symbols.type(field.type, scope)
+  return { kind: 'message', name: `${scope}.${entryNameOf(field.name)}`, message: entryOf(field) }
+}
+
+function groupOf({ kind, name }: Type): string {
+  return groups.find((group) => group.includes(kind === 'enum' ? kind : name))?.[0] ?? name
+}
+
+const isRequired = (field: Field): boolean =>
+  field.label === 'required' || optionText(field, 'features.field_presence') === 'LEGACY_REQUIRED'
+const byNumber = ({ fields }: Message): Map<number, Field> => new Map(fields.map((field) => [field.number, field]))
+const namesOf = (fields: readonly Field[]): string => listed(fields.map(({ name }) => name))

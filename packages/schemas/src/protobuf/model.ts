@@ -1,0 +1,164 @@
+import { fullName } from '../names.ts'
+
+/** In the order of their numbers in a descriptor, from 1. */
+export const fieldTypes =
+  'double float int64 uint64 int32 fixed64 fixed32 bool string group message bytes uint32 enum sfixed32 sfixed64 sint32 sint64'.split(
+    ' '
+  )
+export const scalarTypes = new Set(fieldTypes.filter((type) => !['group', 'message', 'enum'].includes(type)))
+/** In the order of their numbers in a descriptor, from 1. */
+export const labels = ['optional', 'required', 'repeated'] as const
+
+export const FIELD_NUMBER_MAX = 2 ** 29 - 1
+export const ENUM_NUMBER_MAX = 2 ** 31 - 1
+
+/** A `.proto` file as it was written, without its comments. The parser of protobufjs drops too much to print it again. */
+export interface ProtoFile extends Scope {
+  /** `proto2`, `proto3`, or the year of an edition. */
+  syntax?: string | undefined
+  package: string
+  imports: { path: string; modifier?: 'public' | 'weak' | undefined }[]
+  services: Service[]
+}
+
+export interface Scope {
+  options: Option[]
+  messages: Message[]
+  enums: Enum[]
+  extensions: Extension[]
+}
+
+/** Both ends belong to it. */
+export type Range = readonly [first: number, last: number]
+
+export interface Reserving {
+  reservedRanges: Range[]
+  reservedNames: string[]
+}
+
+export interface Declaration {
+  name: string
+  options: Option[]
+}
+
+export interface Message extends Declaration, Scope, Reserving {
+  fields: Field[]
+  oneofs: Declaration[]
+  extensionRanges: Range[]
+}
+
+export interface Field extends Declaration {
+  number: number
+  label?: (typeof labels)[number] | undefined
+  /** For a map, the type of its values. */
+  type: string
+  keyType?: string
+  oneof?: string | undefined
+  /** The message that a group of proto2 declares in place. */
+  group?: Message
+}
+
+export interface Extension extends Field {
+  extendee: string
+}
+
+export interface Enum extends Declaration, Reserving {
+  values: (Declaration & { number: number })[]
+}
+
+export interface Service extends Declaration {
+  methods: Method[]
+}
+
+export interface Method extends Declaration {
+  input: { type: string; isStream: boolean }
+  output: { type: string; isStream: boolean }
+}
+
+export interface Option {
+  /** Such as `deprecated` or `(confluent.field_meta).doc`. */
+  name: string
+  value: OptionValue
+}
+
+/** A word is a number, a boolean or the name of an enum's value. */
+export type OptionValue = { word: string } | { bytes: Buffer } | { items: OptionValue[] } | { members: Option[] }
+
+export const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extensions: [] })
+export const emptyFile = (): ProtoFile => ({ ...emptyScope(), package: '', imports: [], services: [] })
+export const emptyEnum = (name: string): Enum => ({
+  name,
+  options: [],
+  values: [],
+  reservedRanges: [],
+  reservedNames: []
+})
+export const emptyMessage = (name: string): Message => ({
+  ...emptyScope(),
+  name,
+  fields: [],
+  oneofs: [],
+  extensionRanges: [],
+  reservedRanges: [],
+  reservedNames: []
+})
+
+export const isEdition = (syntax: string | undefined): boolean => syntax !== undefined && !syntax.startsWith('proto')
+
+/** The value of an option that is a word or a string. */
+export function optionText({ options }: Pick<Declaration, 'options'>, name: string): string | undefined {
+  const value = options.find((option) => option.name === name)?.value
+  if (value !== undefined && 'word' in value) return value.word
+  return value !== undefined && 'bytes' in value ? value.bytes.toString() : undefined
+}
+
+export const isMapEntry = (message: Message): boolean => optionText(message, 'map_entry') === 'true'
+export const jsonNameOf = (name: string): string => name.replaceAll(/_+(.?)/g, (_, next: string) => next.toUpperCase())
+export const entryNameOf = (fieldName: string): string => `${jsonNameOf(`_${fieldName}`)}Entry`
+
+/** The message that a map stands for on the wire. */
+export const entryOf = ({ name, keyType, type }: Field): Message => ({
+  ...emptyMessage(entryNameOf(name)),
+  options: [{ name: 'map_entry', value: { word: 'true' } }],
+  fields: [
+    { name: 'key', number: 1, type: keyType!, options: [] },
+    { name: 'value', number: 2, type, options: [] }
+  ]
+})
+
+export const fieldsOf = (scope: ProtoFile | Message): Field[] => [
+  ...('fields' in scope ? scope.fields : []),
+  ...scope.extensions
+]
+
+/** The messages directly in a scope, in the order of their indexes. */
+export const messagesOf = (scope: ProtoFile | Message): Message[] => [
+  ...scope.messages,
+  ...fieldsOf(scope).flatMap(({ group }) => group ?? [])
+]
+
+export interface PlacedMessage {
+  readonly name: string
+  readonly indexes: readonly number[]
+  readonly message: Message
+}
+
+/** All messages of a file with their full names, each before those in it. */
+export function allMessages(file: ProtoFile): PlacedMessage[] {
+  const placed: PlacedMessage[] = []
+  const visit = (scope: ProtoFile | Message, scopeName: string, outer: readonly number[]): void => {
+    for (const [index, message] of messagesOf(scope).entries()) {
+      const entry = { name: fullName(scopeName, message.name), indexes: [...outer, index], message }
+      placed.push(entry)
+      visit(message, entry.name, entry.indexes)
+    }
+  }
+  visit(file, file.package, [])
+  return placed
+}
+
+/** The file and its messages, with their full names. */
+export const allScopes = (file: ProtoFile): [string, ProtoFile | Message][] => [
+  [file.package, file],
+  ...allMessages(file).map(({ name, message }): [string, Message] => [name, message])
+]

@@ -1,0 +1,79 @@
+import { sortedBy } from '../lists.ts'
+import type { ProtoSchema } from './link.ts'
+import {
+  allScopes,
+  type Declaration,
+  type Enum,
+  fieldsOf,
+  type Message,
+  type Option,
+  type OptionValue,
+  type ProtoFile,
+  type Reserving
+} from './model.ts'
+import { parseProto } from './parse.ts'
+import { printProto } from './print.ts'
+
+/** A copy of the file with absolute names of types, as a descriptor has them. Refuses a type that is not defined. */
+export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
+  const copy = parseProto(printProto(file))
+  copy.syntax ??= 'proto2'
+  for (const [name, scope] of allScopes(copy)) {
+    for (const field of fieldsOf(scope)) field.type = symbols.absolute(field.type, name)
+    for (const field of scope.extensions) field.extendee = symbols.absolute(field.extendee, name)
+  }
+  for (const { input, output } of copy.services.flatMap(({ methods }) => methods)) {
+    for (const argument of [input, output]) argument.type = symbols.absolute(argument.type, copy.package)
+  }
+  return copy
+}
+
+/** Sorts, in place, all whose order means nothing. Messages stay where they are: records name them by their index. */
+export function sortDeclarations(file: ProtoFile): void {
+  file.imports = sortedBy([...new Map(file.imports.map((one) => [one.path, one])).values()], ({ path }) => path)
+  for (const service of file.services) [service, ...service.methods].forEach(sortOptions)
+  for (const [, scope] of allScopes(file)) {
+    sortOptions(scope)
+    scope.extensions = sortedBy(byNumber(scope.extensions), ({ extendee }) => extendee)
+    fieldsOf(scope).forEach(sortOptions)
+    scope.enums.forEach(sortEnum)
+    if ('fields' in scope) sortMessage(scope)
+  }
+}
+
+function sortMessage(message: Message): void {
+  message.fields = byNumber(message.fields)
+  const lowest = new Map(message.fields.toReversed().map(({ oneof, number }) => [oneof, number]))
+  message.oneofs = sortedBy(message.oneofs, ({ name }) => lowest.get(name) ?? 0)
+  message.oneofs.forEach(sortOptions)
+  message.extensionRanges = sortedBy(message.extensionRanges, ([first]) => first)
+  sortReserved(message)
+}
+
+function sortEnum(type: Enum): void {
+  // The first value is the default.
+  type.values = [...type.values.slice(0, 1), ...byNumber(type.values.slice(1))]
+  type.values.forEach(sortOptions)
+  sortOptions(type)
+  sortReserved(type)
+}
+
+function sortReserved(owner: Reserving): void {
+  owner.reservedRanges = sortedBy(owner.reservedRanges, ([first]) => first)
+  owner.reservedNames.sort()
+}
+
+function sortOptions(owner: Pick<Declaration, 'options'>): void {
+  owner.options = sorted(owner.options)
+}
+
+const sorted = (options: readonly Option[]): Option[] =>
+  sortedBy(options, ({ name }) => name.replace('(', '')).map(({ name, value }) => ({ name, value: sortedValue(value) }))
+
+function sortedValue(value: OptionValue): OptionValue {
+  if ('items' in value) return { items: value.items.map(sortedValue) }
+  return 'members' in value ? { members: sorted(value.members) } : value
+}
+
+const byNumber = <Member extends { number: number }>(members: readonly Member[]): Member[] =>
+  sortedBy(members, ({ number }) => number)

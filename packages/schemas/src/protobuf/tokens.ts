@@ -1,0 +1,98 @@
+import { positionIn } from '../position.ts'
+import { invalid } from '../refusal.ts'
+import { parseInteger, unescapeBytes } from './literals.ts'
+
+const SKIPPED = /\s+|\/\/[^\n]*|\/\*[^]*?\*\//y
+const TOKEN =
+  /[A-Za-z_]\w*|\.?\d(?:[eE][+-]|[\w.])*|"[^"\\\n]*(?:\\[^\n][^"\\\n]*)*"|'[^'\\\n]*(?:\\[^\n][^'\\\n]*)*'|[^]/y
+/** protoc allows no more. */
+const DEPTH_MAX = 32
+
+/** A cursor over the words, strings and signs of a `.proto` text. */
+export class Tokens {
+  /** The empty string at the end. */
+  current = ''
+  readonly #text: string
+  #start = 0
+  #depth = 0
+
+  constructor(text: string) {
+    this.#text = text
+    this.next()
+  }
+
+  get atString(): boolean {
+    return /^["']./s.test(this.current)
+  }
+
+  /** Gives the current token, and moves on. */
+  next(): string {
+    const token = this.current
+    this.#start += token.length
+    for (SKIPPED.lastIndex = this.#start; SKIPPED.test(this.#text);) this.#start = SKIPPED.lastIndex
+    TOKEN.lastIndex = this.#start
+    this.current = TOKEN.exec(this.#text)?.[0] ?? ''
+    return token
+  }
+
+  take(token: string): boolean {
+    if (this.current !== token) return false
+    this.next()
+    return true
+  }
+
+  expect(token: string): void {
+    if (!this.take(token)) this.fail(`'${token}'`)
+  }
+
+  name(): string {
+    return /^[A-Za-z_]/.test(this.current) ? this.next() : this.fail('a name')
+  }
+
+  dottedName(): string {
+    let name = this.name()
+    while (this.take('.')) name += `.${this.name()}`
+    return name
+  }
+
+  typeName(): string {
+    return (this.take('.') ? '.' : '') + this.dottedName()
+  }
+
+  integer(): number {
+    const sign = this.take('-') ? -1n : 1n
+    const value = parseInteger(this.current) ?? this.fail('a whole number')
+    this.next()
+    return Number(sign * value)
+  }
+
+  /** Strings that follow each other are one. */
+  string(): Buffer {
+    const parts: Buffer[] = []
+    while (this.atString) parts.push(unescapeBytes(this.next().slice(1, -1)))
+    return parts.length > 0 ? Buffer.concat(parts) : this.fail('a string in quotes')
+  }
+
+  /** Reads items that are separated by commas. */
+  list<Item>(item: () => Item): Item[] {
+    const items = [item()]
+    while (this.take(',')) items.push(item())
+    return items
+  }
+
+  /** Reads the statements between two brackets. */
+  block(statement: () => void, [open, close] = '{}'): void {
+    this.expect(open!)
+    if (++this.#depth > DEPTH_MAX) invalid(`The schema is nested deeper than ${DEPTH_MAX} levels.`)
+    while (!this.take(close!)) {
+      if (this.current === '') this.fail(`'${close}'`)
+      if (!this.take(';')) statement()
+    }
+    this.#depth--
+  }
+
+  fail(expected: string): never {
+    const found = this.current === '' ? 'the end' : `'${this.current}'`
+    return invalid(`Expected ${expected} at ${positionIn(this.#text, this.#start)}, but found ${found}.`)
+  }
+}

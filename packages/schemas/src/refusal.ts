@@ -1,0 +1,76 @@
+import { err, ok } from '@gregor/base'
+import { parseJson } from './json/parse.ts'
+import type { Json } from './json/value.ts'
+import type { Outcome, SchemaFault } from './types.ts'
+
+/** Messages quote what clients sent. */
+const MESSAGE_LENGTH_MAX = 1000
+
+/** Leaves a walk through a schema or a payload from any depth. `attempt` makes an outcome of it. */
+export class Refusal extends Error {
+  readonly kind: SchemaFault['kind']
+
+  constructor(kind: SchemaFault['kind'], message: string) {
+    super(shorten(message))
+    this.kind = kind
+  }
+}
+
+export const shorten = (message: string): string =>
+  message.length > MESSAGE_LENGTH_MAX ? `${message.slice(0, MESSAGE_LENGTH_MAX)}…` : message
+
+export function invalid(message: string): never {
+  throw new Refusal('schema', message)
+}
+
+export function misfit(message: string): never {
+  throw new Refusal('payload', message)
+}
+
+export function attempt<Value>(work: () => Value): Outcome<Value> {
+  try {
+    return ok(work())
+  } catch (error) {
+    if (error instanceof Refusal) return err({ kind: error.kind, message: error.message })
+    // The nesting of a text is bounded, but names and references can form a chain of any length.
+    if (String(error).includes('Maximum call stack size')) {
+      return err({ kind: 'limit', message: 'The types of the schema are nested too deeply.' })
+    }
+    throw error
+  }
+}
+
+/** Runs work on a client's input, and refuses with whatever it throws. `subject` begins the message. */
+export function refusing<Value>(kind: SchemaFault['kind'], subject: string, work: () => Value): Value {
+  try {
+    return work()
+  } catch (error) {
+    throw new Refusal(error instanceof Refusal ? error.kind : kind, `${subject}: ${(error as Error).message}`)
+  }
+}
+
+export function schemaJson(text: string): Json {
+  const parsed = parseJson(text)
+  return parsed.ok ? parsed.value : invalid(`The schema is not JSON: ${parsed.error}.`)
+}
+
+export function payloadJson(text: string): Json {
+  const parsed = parseJson(text)
+  return parsed.ok ? parsed.value : misfit(`The data is not JSON: ${parsed.error}.`)
+}
+
+/** Bounds work that can grow much faster than its input. */
+export class Budget {
+  #left: number
+  readonly #message: string
+
+  constructor(steps: number, message: string) {
+    this.#left = steps
+    this.#message = message
+  }
+
+  spend(steps = 1): void {
+    this.#left -= steps
+    if (this.#left < 0) throw new Refusal('limit', this.#message)
+  }
+}
