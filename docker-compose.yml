@@ -2,9 +2,10 @@
 # other containers of the network to gregor-1:9092,gregor-2:9092,gregor-3:9092. The image is built by
 # `npm run image` from deploy/docker/Dockerfile. With `--profile observability` Prometheus (http://127.0.0.1:9090) and
 # Grafana (http://127.0.0.1:3000) come with them.
+# The console is at http://127.0.0.1:9644, and so are the HTTP interface and the schema registry.
 #
 # Three others encrypt everything, and have clients log in: `deploy/docker/secured/create-secrets.sh`, then
-# `docker-compose up -d secured-1 secured-2 secured-3`.
+# `docker-compose up -d secured-1 secured-2 secured-3`. Their console is at https://127.0.0.1:9654.
 x-broker: &broker
   image: gregor:local
   # Process 1 of a container cannot be killed from inside: the broker's watchdog has to be able to.

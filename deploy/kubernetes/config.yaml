@@ -20,6 +20,8 @@ data:
     transaction.state.log.min.isr=2
     admin.listener=
     admin.port=9644
+    # Whoever reaches the admin port may use the console, the HTTP interface and the schema registry.
+    http.listener.names=PLAINTEXT
   start.sh: |
     set -eu
     ordinal=${HOSTNAME##*-}
@@ -28,5 +30,6 @@ data:
       cat "$(dirname "$0")/common.properties"
       echo "node.id=$ordinal"
       echo "advertised.listeners=PLAINTEXT://$HOSTNAME.gregor-headless.$POD_NAMESPACE.svc:9092"
+      echo "console.hosts=gregor,gregor.$POD_NAMESPACE,gregor.$POD_NAMESPACE.svc,gregor.$POD_NAMESPACE.svc.cluster.local"
     } > "$file"
     exec gregor server "$file"

@@ -33,3 +33,6 @@ spec:
     - name: kafka
       port: 9092
       targetPort: kafka
+    - name: http
+      port: 9644
+      targetPort: admin

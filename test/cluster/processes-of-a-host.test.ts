@@ -1,8 +1,10 @@
 // One `gregor server` with several brokers: what an operator does with them, while clients write.
 import { mkdtemp, rm } from 'node:fs/promises'
+import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { http } from '../support/http.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { writeProperties } from '../support/lone-node.ts'
@@ -70,6 +72,15 @@ async function starts(): Promise<Record<string, string>> {
 
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
+
+test('a broker takes over a connection that writes a record, and metrics on it are still those of all', async () => {
+  await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  const url = `http://127.0.0.1:${adminPort}`
+  expect(await http(`${url}/v1/topics/large`, { json: 'a'.repeat(500_000), agent })).toMatchObject({ status: 200 })
+  expect((await http(`${url}/metrics`, { agent })).text).toContain(`process_start_time_seconds{node="${count}"}`)
+  agent.destroy()
+})
 
 test('all brokers have one log and one page, which Prometheus can read', async () => {
   const nodes = (lines: readonly string[]): number[] =>

@@ -1,4 +1,4 @@
-import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
+import { type Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
 import { request as secureRequest, type RequestOptions } from 'node:https'
 import { text as readText } from 'node:stream/consumers'
 import type { LocalCluster } from '@gregor/server'
@@ -13,6 +13,8 @@ export interface HttpOptions {
   readonly json?: unknown
   /** `name:password` */
   readonly user?: string
+  /** Default: a connection of its own. */
+  readonly agent?: Agent
   readonly tls?: Pick<RequestOptions, 'ca' | 'cert' | 'key'>
 }
 
@@ -29,9 +31,9 @@ export function urlOf({ layout }: Pick<LocalCluster, 'layout'>, broker = 1): str
   return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}`
 }
 
-/** Sends a request on a connection of its own, and resolves when the answer begins. */
+/** Sends a request, and resolves when the answer begins. */
 export function openHttp(url: string, options: HttpOptions = {}): Promise<IncomingMessage> {
-  const { json, user: auth, tls } = options
+  const { json, user: auth, tls, agent = false } = options
   const body = json === undefined ? options.body : JSON.stringify(json)
   const method = options.method ?? (body === undefined ? 'GET' : 'POST')
   const headers = {
@@ -41,7 +43,7 @@ export function openHttp(url: string, options: HttpOptions = {}): Promise<Incomi
   }
   const send = url.startsWith('https:') ? secureRequest : request
   return new Promise((resolve, reject) => {
-    send(url, { ...tls, method, headers, auth, agent: false }, resolve)
+    send(url, { ...tls, method, headers, auth, agent }, resolve)
       .on('error', reject)
       .end(body)
   })

@@ -19,7 +19,7 @@ const generated = [/^packages\/protocol\/src\/messages\//, /^packages\/rpc\/src\
 export function sourceFiles(): SourceFile[] {
   return readdirSync(join(repository, 'packages')).flatMap((name) =>
     readdirSync(join(repository, 'packages', name, 'src'), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
+      .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
       .map((entry) => relative(repository, join(entry.parentPath, entry.name)))
       .filter((path) => !generated.some((pattern) => pattern.test(path)))
       .map((path) => ({ path, package: name, text: readFileSync(join(repository, path), 'utf8') }))

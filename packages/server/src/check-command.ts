@@ -67,7 +67,8 @@ function placeInCluster({ nodeId, roles, voters, bootstrapServers }: NodeConfig)
   ]
 }
 
-function addresses({ clientListeners, advertised, rpc, admin }: NodeConfig): Row[] {
+function addresses({ clientListeners, advertised, rpc, admin, httpListeners, values }: NodeConfig): Row[] {
+  const rules = values['http.enable'] ? httpListeners.map(({ name }) => name).join(', ') : ''
   const clients = clientListeners.map((listener, index): Row => [
     `clients (${listener.name})`,
     `${addressText(listener)}, advertised as ${addressText(advertised[index]!)}`
@@ -75,7 +76,8 @@ function addresses({ clientListeners, advertised, rpc, admin }: NodeConfig): Row
   return [
     ...clients,
     ['other nodes', addressText(rpc)],
-    ['metrics', admin ? `http://${addressText(admin)}/metrics` : 'none']
+    ['metrics', admin ? `http://${addressText(admin)}/metrics` : 'none'],
+    ['console', admin && rules !== '' ? `http://${addressText(admin)}/console/, for clients of ${rules}` : 'none']
   ]
 }
 

@@ -136,7 +136,8 @@ export class Admission {
     const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, nameLengthMax))
     const client = clientOf(stranger, { principal, listener })
     broker.audit.refusedLogin(`HTTP ${client.remoteAddress}`, client, `A client could not log in over HTTP: ${why}`)
-    await pause(node.scheduler, listener.sasl?.failureDelayMs ?? 0)
+    const delayMs = listener.sasl?.failureDelayMs ?? 0
+    if (delayMs > 0) await pause(node.scheduler, delayMs)
     throw unauthorized(stranger, `${why}.`)
   }
 }

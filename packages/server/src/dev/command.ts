@@ -75,7 +75,7 @@ async function takenPorts(layout: LocalClusterLayout): Promise<string[]> {
   const uses: [(broker: LocalBrokerLayout) => number, string, string][] = [
     [(broker) => broker.kafkaPort, 'Kafka clients', 'GREGOR_PORT or --port'],
     [(broker) => broker.rpcPort, 'the other brokers (gRPC)', 'GREGOR_RPC_PORT or --rpc-port'],
-    [(broker) => broker.adminPort, 'metrics and health', 'GREGOR_ADMIN_PORT or --admin-port']
+    [(broker) => broker.adminPort, 'the console and metrics', 'GREGOR_ADMIN_PORT or --admin-port']
   ]
   const found: string[] = []
   for (const broker of layout.brokers) {
@@ -105,6 +105,8 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     `  Gregor is up: ${count(layout.brokers.length)} after ${tookMs} ms`,
     '',
     `  Connect Kafka clients to   ${addresses.join(',')}`,
+    `  Console                    ${admin}/console/`,
+    `  HTTP and schema registry   ${admin}`,
     `  Metrics                    ${admin}/metrics${alsoOn}`,
     `  Health                     ${admin}/healthz and /readyz`,
     `  Data                       ${shorten(layout.folder)}`,

@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { afterEach, expect, test } from '@jest/globals'
 import { type Logger, defineMetrics, silentLogger } from '@gregor/base'
 import { LogLimiter } from '@gregor/broker'
+import { http, openHttp } from '../../../../test/support/http.ts'
 import { AdminHttp } from '../../src/io/admin-http.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
 import { type AdminSources, adminAnswer, refusal } from '../../src/node/admin-answers.ts'
@@ -35,7 +36,12 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
   }
   const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) }
   admin = new AdminHttp({
-    serve: async () => refusal(404, 'Nothing.'),
+    serve: async ({ request, response }) => {
+      if (request.url !== '/stream') return refusal(404, 'Nothing.')
+      response.flushHeaders()
+      await once(response, 'close')
+      return undefined
+    },
     clientPorts: [],
     connectionsMax: 12,
     answer: (url) => adminAnswer(sources, url),
@@ -103,4 +109,19 @@ test('what is no request gets HTTP', async () => {
   await start()
   expect(await sent(Buffer.from('no such method\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /)
   expect(warnings).toEqual([])
+})
+
+test('neither streams nor idle connections keep health checks out', async () => {
+  await start()
+  const url = `http://127.0.0.1:${port}`
+  const streams = [await openHttp(`${url}/stream`), await openHttp(`${url}/stream`)]
+  expect((await http(`${url}/stream`)).status).toBe(503)
+  await Promise.race(Array.from({ length: 11 }, () => sent(Buffer.from('GET'))).map((idle) => idle.catch(() => '')))
+  expect((await http(`${url}/healthz`)).status).toBe(200)
+  expect(streams.map(({ destroyed }) => destroyed)).toEqual([false, false])
+})
+
+test('headers have at most 16 KiB', async () => {
+  await start()
+  expect(await sent(Buffer.from(`GET / HTTP/1.1\r\nA: ${'a'.repeat(16_384)}\r\n\r\n`))).toMatch(/^HTTP\/1\.1 431 /)
 })

@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals'
+import { route, serve } from '../support/served-node.ts'
+
+const routes = [
+  route('GET /read'),
+  route('POST /write'),
+  route('POST /console/api/change'),
+  { ...route('POST /console/api/preview'), isReadOnly: true as const }
+]
+const change = { json: {}, headers: { 'x-gregor-console': '1' } }
+
+test('console.hosts: other names than these, the advertised ones and addresses get 421', async () => {
+  const { status, harness } = await serve(routes, { config: { 'console.hosts': 'Kafka.example' } })
+  harness.cluster.addBroker({ id: 9, host: 'broker-9', port: 9092 })
+  const statusAt = (host: string) => status('/read', { headers: { host } })
+  for (const host of ['kafka.example', 'KAFKA.example:80', 'broker-9:9644', 'localhost:1', '10.0.0.1', '[::1]:9644']) {
+    expect([host, await statusAt(host)]).toEqual([host, 200])
+  }
+  for (const host of ['other.example', '127.0.0.1.other.example', 'localhost.other.example', 'a.kafka.example']) {
+    expect([host, await statusAt(host)]).toEqual([host, 421])
+  }
+})
+
+test.each([
+  [{}, 200],
+  [{ origin: 'http://localhost:9644' }, 200],
+  [{ origin: 'https://proxy.example' }, 200],
+  [{ origin: 'https://proxy.example:8443' }, 403],
+  [{ origin: 'http://localhost:3000' }, 403],
+  [{ origin: 'https://other.example', authorization: 'Basic YTpi' }, 403],
+  [{ origin: 'null' }, 403],
+  [{ 'sec-fetch-site': 'same-site' }, 403],
+  [{ 'sec-fetch-site': 'cross-site' }, 403]
+])('a request with %j gets %d', async (given, expected) => {
+  const { status } = await serve(routes, { config: { 'console.hosts': 'proxy.example' } })
+  const headers = { host: 'localhost:9644', ...given }
+  expect([await status('/read', { headers }), await status('/write', { headers, json: {} })]).toEqual([
+    expected,
+    expected
+  ])
+})
+
+test('a change through the console needs what no form can send, however its path is spelled', async () => {
+  const { status } = await serve(routes)
+  expect(await status('/console/api/change', change)).toBe(200)
+  expect(await status('//%63onsole/api/change', { json: {} })).toBe(403)
+  expect(await status('/console/api/change', { body: '{}', headers: change.headers })).toBe(415)
+})
+
+test('console.read.only: the console changes nothing, and says so', async () => {
+  const { status, ask } = await serve(routes, { config: { 'console.read.only': 'true' } })
+  const statuses = ['/console/api/change', '/console/api/preview', '/write'].map((path) => status(path, change))
+  expect(await Promise.all(statuses)).toEqual([403, 200, 200])
+  expect((await ask('/console/api/session')).json).toMatchObject({ readOnly: true })
+})
+
+test.each(['/read', '/none'])('the answer to %s forbids a browser to run or load anything foreign', async (path) => {
+  const { ask } = await serve(routes)
+  expect((await ask(path)).headers).toMatchObject({
+    'content-security-policy': expect.stringMatching(/^default-src 'none'.*frame-ancestors 'none'/),
+    'x-content-type-options': 'nosniff'
+  })
+})

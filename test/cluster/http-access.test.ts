@@ -1,0 +1,159 @@
+// Who gets what over HTTP, in a cluster with logins, ACLs and quotas. Broker 1 is asked, and broker 2 has the records.
+import { readFileSync } from 'node:fs'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import type { Connection } from '@gregor/cli/client/connection'
+import { dialWith } from '@gregor/cli/io/dial'
+import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
+import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { topic } from '../../packages/broker/src/access/rights.ts'
+import { aclFor, authorizer } from '../../packages/broker/test/support/acls.ts'
+import { TokenProvider } from '../../packages/broker/test/support/token-provider.ts'
+import { CertificateAuthority } from '../support/certificates.ts'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, type HttpOptions, urlOf } from '../support/http.ts'
+import { freePorts } from '../support/ports.ts'
+import { until } from '../support/until.ts'
+
+const authority = new CertificateAuthority()
+const ca = readFileSync(authority.file)
+let provider: TokenProvider
+let cluster: TestCluster
+let admin: Connection
+let ports: readonly number[]
+
+beforeAll(async () => {
+  provider = await TokenProvider.start()
+  ports = await freePorts(5)
+  const own = [{ 'schema.registry.port': `${ports[3]}`, 'rest.port': `${ports[4]}` }, { 'http.enable': 'false' }]
+  cluster = await startTestCluster({
+    settings: ({ id, kafkaPort, rpcPort }) => {
+      const clients = `LOGINS://127.0.0.1:${kafkaPort},SSL://127.0.0.1:${ports[id - 1]}`
+      return {
+        listeners: `${clients},CONTROLLER://127.0.0.1:${rpcPort}`,
+        'advertised.listeners': clients,
+        'listener.security.protocol.map': 'LOGINS:SASL_PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
+        'ssl.keystore.location': authority.issue('/CN=broker').file,
+        'ssl.truststore.location': authority.file,
+        'ssl.client.auth': 'required',
+        'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/',
+        'sasl.enabled.mechanisms': 'SCRAM-SHA-256,OAUTHBEARER',
+        'sasl.oauthbearer.jwks.endpoint.url': provider.url,
+        'sasl.oauthbearer.expected.issuer': 'https://provider.example',
+        'sasl.oauthbearer.expected.audience': 'kafka',
+        'gregor.bootstrap.scram': 'SCRAM-SHA-256=[name=admin,password=secret]',
+        'authorizer.class.name': authorizer,
+        'super.users': 'User:admin',
+        'min.insync.replicas': '1',
+        ...own[id - 1]
+      }
+    }
+  })
+  const dial = dialWith({ timeoutMs: 30_000, sasl: { mechanism: 'SCRAM-SHA-256', user: 'admin', password: 'secret' } })
+  admin = await dial({ host: '127.0.0.1', port: cluster.layout.brokers[1]!.kafkaPort })
+  const { patternType, permission, ...acl } = aclFor(topic.write)
+  await admin.request(CreateAclsApi, {
+    creations: [{ ...acl, principal: 'User:alice', resourcePatternType: patternType, permissionType: permission }]
+  })
+  const assignments = [{ partitionIndex: 0, brokerIds: [2] }]
+  await admin.request(CreateTopicsApi, {
+    topics: [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }],
+    timeoutMs: 30_000
+  })
+  await until('the topic takes records', async () => (await write({ user: 'admin:secret' })) === 200)
+}, 120_000)
+
+afterAll(async () => {
+  admin?.close()
+  await cluster?.dispose()
+  await provider?.stop()
+  authority.remove()
+})
+
+async function write(options: HttpOptions): Promise<number> {
+  const url = urlOf(cluster).replace('http', options.tls === undefined ? 'http' : 'https')
+  return (await http(`${url}/v1/topics/orders`, { json: 'a', ...options })).status
+}
+
+const byToken = async (claims: object) => ({ headers: { authorization: `Bearer ${await provider.token(claims)}` } })
+
+function byCertificate(user: string): HttpOptions {
+  const pem = readFileSync(authority.issue(`/CN=${user}`).file)
+  return { tls: { ca, cert: pem, key: pem } }
+}
+
+test('without a login, every route that is not meant for everybody answers 401', async () => {
+  const page = readFileSync(new URL('../../docs/reference/http.md', import.meta.url), 'utf8')
+  const open: string[] = []
+  for (const [, method, path] of page.matchAll(/^\| `([A-Z]+) (\S+)`/gm)) {
+    const url = urlOf(cluster) + path!.replaceAll(/\{.*?\}/g, '1')
+    if ((await http(url, { method: method!, headers: { 'x-gregor-console': '1' } })).status !== 401) open.push(path!)
+  }
+  expect([...new Set(open)].join(' ')).toBe(
+    '/metrics /healthz /readyz /in-sync /balance /groups/history / /console/ /console/{file} /console/api/session'
+  )
+})
+
+test('a token has the rights of its user', async () => {
+  expect(await write(await byToken({ sub: 'alice' }))).toBe(200)
+  expect(await write(await byToken({ sub: 'bob' }))).toBe(403)
+  expect(await write(await byToken({ exp: 1 }))).toBe(401)
+})
+
+test('a certificate has the rights of its user, by HTTPS on the same port', async () => {
+  expect([await write(byCertificate('alice')), await write(byCertificate('bob'))]).toEqual([200, 403])
+  await expect(write({ tls: { ca } })).rejects.toThrow()
+})
+
+test('the cookie of one broker counts at another', async () => {
+  const login = { json: { user: 'admin', password: 'secret' }, headers: { 'x-gregor-console': '1' } }
+  const { headers } = await http(`${urlOf(cluster)}/console/api/session`, login)
+  const cookie = headers['set-cookie']![0]!.split(';')[0]!
+  const { json } = await http(`${urlOf(cluster, 3)}/console/api/session`, { headers: { cookie } })
+  expect(json).toMatchObject({ principal: 'User:admin', nodeId: 3 })
+})
+
+test('a quota at the leader holds from one request to the next', async () => {
+  const entity = [{ entityType: 'user', entityName: 'alice' }]
+  const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }]
+  await admin.request(AlterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false })
+  const alice = await byToken({ sub: 'alice' })
+  const startMs = performance.now()
+  // Ten seconds' worth are free.
+  expect([await write({ ...alice, json: 'a'.repeat(12_500) }), await write(alice)]).toEqual([200, 200])
+  expect(performance.now() - startMs).toBeGreaterThan(1000)
+})
+
+test('schema.registry.port, rest.port: they serve the same routes under the same rules', async () => {
+  for (const port of ports.slice(3)) {
+    const url = `http://127.0.0.1:${port}/topics`
+    expect((await http(url)).status).toBe(401)
+    expect((await http(url, { user: 'admin:secret' })).json).toContain('orders')
+  }
+})
+
+test('http.enable: without it there are only metrics and health', async () => {
+  const { json } = await http(`${urlOf(cluster, 2)}/console/`)
+  expect(json).toEqual({ error_code: 404, message: expect.stringContaining('http.enable=false') })
+  expect((await http(`${urlOf(cluster, 2)}/healthz`)).status).toBe(200)
+})
+
+test('metrics answer to any host name, and count requests by route', async () => {
+  const { text } = await http(`${urlOf(cluster)}/metrics`, { headers: { host: 'other.example' } })
+  expect(text).toContain('gregor_http_requests_total{route="POST /v1/topics/{topic}",status="200"}')
+})
+
+test('the root leads only browsers to the console, whose files are the only ones served', async () => {
+  const get = (path: string, headers = {}) => http(urlOf(cluster) + path, { headers })
+  expect((await get('/', { accept: 'text/html' })).json).toEqual({})
+  expect((await get('/', { accept: 'application/xhtml+xml' })).headers.location).toBe('console/')
+  expect((await get('/console')).headers.location).toBe('console/')
+  const page = await get('/console/')
+  expect(page.headers['cache-control']).toBe('no-cache')
+  const script = await get(`/console/${/[\w-]+\.js/.exec(page.text)![0]}`, { 'accept-encoding': 'gzip' })
+  expect(script.headers).toMatchObject({
+    'content-encoding': 'gzip',
+    'cache-control': expect.stringContaining('immutable')
+  })
+  expect((await get('/console/..%2Fconsole%2Findex.html')).status).toBe(404)
+})
