@@ -45,7 +45,7 @@ const suites = {
   /** The cluster of docker-compose.yml in containers; COMPOSE_MINUTES says for how long they suffer. */
   compose: { config: oneByOne, before: [['node', 'scripts/image.mjs']] },
   /** The web console in Chromium. */
-  console: { config: { ...oneByOne, testTimeout: 120_000 } },
+  console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install-chromium.sh']] },
   /** The commands of README and docs, as a reader runs them. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
   /** Whether planted bugs are found: a command of the simulator, and its options. */
