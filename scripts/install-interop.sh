@@ -10,9 +10,9 @@ if ! command -v kcat >/dev/null; then
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends kcat >&2
 fi
 venv=$root/.tmp/venv
-if ! "$venv/bin/python" -c 'import confluent_kafka' 2>/dev/null; then
+if ! "$venv/bin/python" -c 'import confluent_kafka, fastavro, jsonschema, google.protobuf' 2>/dev/null; then
   python3 -m venv "$venv" >&2
-  "$venv/bin/pip" install --quiet --disable-pip-version-check confluent-kafka >&2
+  "$venv/bin/pip" install --quiet --disable-pip-version-check 'confluent-kafka[avro,json,protobuf]' >&2
 fi
 [ -x "$kafka" ] || { echo "no Kafka tools at $kafka: set GREGOR_KAFKA_SH" >&2; exit 1; }
 "$kafka" fetch >&2

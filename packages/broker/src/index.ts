@@ -16,6 +16,7 @@ export type {
   AdminForwarder,
   BrokerPort,
   BrokerPorts,
+  CheckSchemas,
   ForwardedFrom,
   MetadataSource,
   ProducerIdAllocator,

@@ -12,7 +12,7 @@ import type {
 } from '@gregor/base'
 import type { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
-import type { Api } from '@gregor/protocol'
+import type { Api, RecordsFault } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 
 /** The cluster's metadata as this broker has applied it. */
@@ -156,6 +156,17 @@ export interface LogDirs {
   moveReplica(place: { readonly topic: string; readonly partition: PartitionIndex }, dir: string): Promise<number>
 }
 
+/** A topic's demand that its keys, or its values, name registered schemas. */
+export interface SchemaRule {
+  readonly topic: string
+  readonly field: 'key' | 'value'
+  /** How the subject is named: `confluent.value.subject.name.strategy`, or that of keys. */
+  readonly strategy: string
+}
+
+/** Resolves with the reason to refuse a batch, if there is one. Rejects when the schema registry cannot tell now. */
+export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
+
 /** Everything that the broker needs from the rest of the process. A handler receives only the ports that it names. */
 export interface BrokerPorts {
   readonly clock: Clock
@@ -171,6 +182,7 @@ export interface BrokerPorts {
   readonly transactions: TransactionPort
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
+  readonly checkSchemas: CheckSchemas
   /** The controller client: `forward` and `allocateProducerIds`. */
   readonly controller: AdminForwarder & ProducerIdAllocator
 }

@@ -1,3 +1,5 @@
-import type { Route } from '@gregor/http'
-
-export const registryRoutes: readonly Route[] = []
+export { lackedRight } from './access.ts'
+export { registryOf } from './registry-of.ts'
+export type { NewSchema, Registry, ResolvedSchema, SubjectOverview } from './registry.ts'
+export { registryRoutes } from './routes/index.ts'
+export { RecordChecker } from './validation/record-checker.ts'

@@ -1,4 +1,4 @@
-export { schemaGuid } from './guid.ts'
+export { guidOfBytes, schemaGuid } from './guid.ts'
 export { BoundedWorker, serveTasks } from './io/bounded-worker.ts'
 export { SchemaThread } from './io/schema-thread.ts'
 export { parseJson } from './json/parse.ts'

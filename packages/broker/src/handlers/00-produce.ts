@@ -1,5 +1,5 @@
 import type { BrokerConfigValues } from '@gregor/config'
-import { isInternalTopic, type MetadataImage } from '@gregor/metadata'
+import { isInternalTopic, type MetadataImage, type TopicImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import {
   ProduceApi,
@@ -10,14 +10,17 @@ import {
 } from '@gregor/protocol/messages/produce'
 import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
 import { hintedEndpoints } from '../metadata/endpoints.ts'
-import type { MetadataSource } from '../ports.ts'
+import type { CheckSchemas, MetadataSource } from '../ports.ts'
 import { produceFault, type ProduceFault } from '../produce/produce-checks.ts'
+import { checkSchemaEntries, type SchemaEntry } from '../produce/schema-entries.ts'
+import { protectedFault, type TopicGuard, type TopicGuards } from '../produce/topic-guards.ts'
 import { serve } from '../requests/api-registry.ts'
 import { CloseConnection, type RequestContext } from '../requests/request-context.ts'
 import { findPartition, findTopic, unknownTopicCode, type TopicReference } from '../metadata/topic-reference.ts'
 import { abortableCode } from '../transactions/error-codes.ts'
 import { AppendOrder } from '../produce/append-order.ts'
 import {
+  alsoRefusing,
   type TransactionalEntry,
   transactionOfBatch,
   unverified,
@@ -30,6 +33,8 @@ import type { VerificationPorts } from '../transactions/verification.ts'
 interface Ports {
   readonly metadata: MetadataSource
   readonly replicas: Replicas
+  readonly topicGuards: TopicGuards
+  readonly checkSchemas: CheckSchemas
   readonly verification: VerificationPorts
   readonly settings: () => Pick<BrokerConfigValues, 'transaction.partition.verification.enable'>
 }
@@ -58,6 +63,9 @@ const HINTS_VERSION = 10
  * - Requests of one connection may overlap: they are appended in order and answered in order.
  * - Internal topics are refused for every client. (Kafka makes an exception for the client id `__admin_client`; a client id
  *   is no credential.)
+ * - A topic with gregor.protected takes records only from super users.
+ * - Where a topic demands registered schemas, the schema registry checks the id in each record first. Later requests of the
+ *   connection wait for the result.
  * - Before the first batch of a transaction in a partition, the leader asks the transaction coordinator; later requests of the
  *   connection wait for the result. While the transaction is open in the partition, nothing is asked (KIP-890).
  *
@@ -117,6 +125,7 @@ interface Plan {
   readonly topics: readonly TopicPlaces[]
   readonly entries: readonly AppendEntry[]
   readonly transactional: readonly TransactionalEntry[]
+  readonly demanding: readonly SchemaEntry[]
 }
 
 function produce(
@@ -124,7 +133,7 @@ function produce(
   request: ProduceRequest,
   context: RequestContext
 ): ProduceResponseInput | undefined | Promise<ProduceResponseInput | undefined> {
-  const plan = planAppend(ports.metadata.image, request, context.apiVersion)
+  const plan = planAppend(ports, request, context)
   const { acks, timeoutMs } = request
   const finish = (outcomes: readonly AppendOutcome[]): ProduceResponseInput | undefined => {
     if (acks === 0) return finishUnacknowledged(plan, outcomes)
@@ -142,14 +151,27 @@ function produce(
         }
       })
     })
-  const verified = order.next(context.connection, () => verify(ports, plan, { request, version: context.apiVersion }))
+  const check = plan.demanding.length === 0 ? verify : verifyWithSchemas
+  const verified = order.next(context.connection, () => check(ports, plan, { request, version: context.apiVersion }))
   return verified instanceof Promise ? verified.then(append) : append(verified)
+}
+
+interface Asked {
+  readonly request: ProduceRequest
+  readonly version: number
+}
+
+/** Schemas are first, because what the transaction coordinator allows must be appended at once. */
+async function verifyWithSchemas(ports: Ports, plan: Plan, asked: Asked): Promise<VerifiedEntries> {
+  const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
+  const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))
+  return alsoRefusing(await verify(ports, { ...plan, transactional }, asked), refused)
 }
 
 function verify(
   ports: Ports,
   { entries, transactional }: Plan,
-  { request, version }: { readonly request: ProduceRequest; readonly version: number }
+  { request, version }: Asked
 ): VerifiedEntries | Promise<VerifiedEntries> {
   const { transactionalId } = request
   const adds = version >= ADDS_VERSION
@@ -160,19 +182,22 @@ function verify(
 
 const isAcks = (acks: number): acks is -1 | 0 | 1 => acks === -1 || acks === 0 || acks === 1
 
-function planAppend(image: MetadataImage, request: ProduceRequest, version: number): Plan {
+function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version, connection }: RequestContext): Plan {
   const entries: AppendEntry[] = []
   const transactional: TransactionalEntry[] = []
+  const demanding: SchemaEntry[] = []
   const { transactionalId } = request
   const whole = requestFault(request)
   const topics = request.topicData.map(({ name, topicId, partitionData }) => {
     const reference: TopicReference = version >= 13 ? { id: topicId } : { name }
+    const topic = findTopic(ports.metadata.image, reference)
+    const guard = topic && ports.topicGuards.of(topic, connection.principal)
     const places = partitionData.map((data) =>
-      placeOf(data, { image, reference, version, transactionalId, whole, entries, transactional })
+      placeOf(data, { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding })
     )
     return { name, topicId, places }
   })
-  return { topics, entries, transactional }
+  return { topics, entries, transactional, demanding }
 }
 
 /** The error that refuses every partition of a request. */
@@ -188,20 +213,21 @@ function requestFault({ acks, transactionalId }: ProduceRequest): ProduceFault |
 function placeOf(
   { index, records }: PartitionProduceData,
   options: {
-    readonly image: MetadataImage
+    readonly topic: TopicImage | undefined
+    readonly guard: TopicGuard | undefined
     readonly reference: TopicReference
     readonly version: number
     readonly transactionalId: string | null
     readonly whole: ProduceFault | undefined
     readonly entries: AppendEntry[]
     readonly transactional: TransactionalEntry[]
+    readonly demanding: SchemaEntry[]
   }
 ): Place {
-  const { image, reference, version, transactionalId, whole, entries, transactional } = options
-  const topic = findTopic(image, reference)
+  const { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding } = options
   const refused = (fault: ProduceFault): Place => ({ index, topicName: topic?.name, fault, entry: -1 })
   if (whole !== undefined) return refused(whole)
-  if (topic === undefined) return refused(faultOf(unknownTopicCode(reference)))
+  if (topic === undefined || guard === undefined) return refused(faultOf(unknownTopicCode(reference)))
   const partition = findPartition(topic, index)
   if (partition === undefined) return refused(faultOf(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
   if (isInternalTopic(topic.name)) {
@@ -210,9 +236,11 @@ function placeOf(
       errorMessage: `Clients cannot write to the internal topic ${topic.name}`
     })
   }
+  if (guard.isProtected) return refused(protectedFault(topic.name))
   const fault = produceFault(records, { version, transactionalId })
   if (fault !== undefined || records === null) return refused(fault ?? faultOf(ErrorCode.INVALID_RECORD))
   entries.push({ topicId: topic.id, partition, records })
+  if (guard.schemaRules.length > 0) demanding.push({ entry: entries.length - 1, rules: guard.schemaRules })
   const transaction = transactionalId === null ? undefined : transactionOfBatch(records)
   if (transaction !== undefined) {
     transactional.push({ entry: entries.length - 1, topic: topic.name, partition, ...transaction })

@@ -7,17 +7,20 @@ import {
   type DeleteTopicsResponse,
   type DeleteTopicsResponseInput
 } from '@gregor/protocol/messages/delete-topics'
+import { splitItems } from '../access/access.ts'
 import { awaitImage } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
 import type { MetadataSource } from '../ports.ts'
+import { protectedFault, type TopicGuards } from '../produce/topic-guards.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { Failure } from '../requests/handler.ts'
+import type { Answer, Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
 interface Ports extends ForwardPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly metadata: MetadataSource
+  readonly topicGuards: TopicGuards
   readonly settings: () => Pick<BrokerConfigValues, 'delete.topic.enable'>
 }
 
@@ -29,6 +32,7 @@ interface Ports extends ForwardPorts {
  *   metadata.
  * - When the controller changes meanwhile, the next one is asked. A topic that is unknown by then was deleted by this request.
  * - With delete.topic.enable=false: TOPIC_DELETION_DISABLED.
+ * - Only super users can delete a topic with gregor.protected.
  *
  * Version notes:
  * - v3: TOPIC_DELETION_DISABLED has its own code; before, INVALID_REQUEST
@@ -37,11 +41,36 @@ interface Ports extends ForwardPorts {
 export const deleteTopicsHandler = serve(DeleteTopicsApi, (ports: Ports) => ({
   handle: (request, context) =>
     ports.settings()['delete.topic.enable']
-      ? deleteTopics(ports, request, context)
+      ? deleteUnprotected(ports, request, context)
       : failAll(disabled(context.apiVersion), request),
   failed: failAll,
   errorCodes: ({ responses }) => responses.map(({ errorCode }) => errorCode)
 }))
+
+function deleteUnprotected(
+  ports: Ports,
+  request: DeleteTopicsRequest,
+  context: RequestContext
+): Answer<DeleteTopicsResponseInput> {
+  const { image } = ports.metadata
+  const call = {
+    request,
+    proceed: (allowed: DeleteTopicsRequest): Promise<DeleteTopicsResponseInput> =>
+      deleteTopics(ports, allowed, context),
+    refuse: (failure: Failure, refused = request) => failAll(failure, refused)
+  }
+  return splitItems(
+    call,
+    { items: request.topics.length > 0 ? 'topics' : 'topicNames', answers: 'responses' },
+    (item) => {
+      const { name, topicId } = typeof item === 'string' ? { name: item, topicId: ZERO_TOPIC_ID } : item
+      const topic = name === null ? image.topics.get(TopicId(topicId)) : image.topicByName(name)
+      return topic && ports.topicGuards.of(topic, context.connection.principal).isProtected
+        ? protectedFault(topic.name)
+        : undefined
+    }
+  )
+}
 
 async function deleteTopics(
   ports: Ports,

@@ -2,7 +2,7 @@ import type { ClientConnection } from '../requests/request-context.ts'
 
 /**
  * Keeps the requests of a connection in the order in which they arrived, even when one of them first has to wait for a transaction
- * coordinator: a producer's batches must not overtake each other.
+ * coordinator or the schema registry: a producer's batches must not overtake each other.
  */
 export class AppendOrder {
   /** Resolves when the last waiting request of a connection has appended. */

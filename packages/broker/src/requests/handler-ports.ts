@@ -9,6 +9,7 @@ import { StartingBrokers } from '../metadata/starting-brokers.ts'
 import { createTopicCreator } from '../metadata/topic-creator.ts'
 import type { UnreachableBrokers } from '../metadata/unreachable-brokers.ts'
 import type { BrokerPorts } from '../ports.ts'
+import { TopicGuards } from '../produce/topic-guards.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import { ClientSoftwareNames } from '../telemetry/client-software.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
@@ -58,6 +59,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     recentlyFenced: new RecentlyFenced(ports),
     startingBrokers: new StartingBrokers({ ...ports, nodeId }),
     topicCreator: createTopicCreator({ ...ports, settings: values, audit }),
+    topicGuards: new TopicGuards(ports.metadata, values),
     producerIds: new ProducerIdManager(ports.controller),
     sessions,
     software,

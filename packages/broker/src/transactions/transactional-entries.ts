@@ -102,7 +102,17 @@ function withVerdicts(
   return { entries: guarded.filter((_, index) => !refused.has(index)), refused }
 }
 
-function refusedOutcome(errorCode: number): AppendOutcome {
+/** Takes out further entries, which are named by their index before any was refused. */
+export function alsoRefusing(verified: VerifiedEntries, more: VerifiedEntries['refused']): VerifiedEntries {
+  if (more.size === 0) return verified
+  const { entries, refused } = verified
+  const places = Array.from({ length: entries.length + refused.size }, (_, place) => place).filter(
+    (place) => !refused.has(place)
+  )
+  return { entries: entries.filter((_, index) => !more.has(places[index]!)), refused: new Map([...refused, ...more]) }
+}
+
+export function refusedOutcome(errorCode: number): AppendOutcome {
   return {
     errorCode,
     errorMessage: errorInfo(errorCode).message,

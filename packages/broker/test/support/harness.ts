@@ -136,6 +136,7 @@ export class Harness {
         }
       },
       controller: this.controller,
+      checkSchemas: () => Promise.resolve(undefined),
       ...options.ports
     }
     this.unreachableBrokers = new UnreachableBrokers({ ...this.ports, self: BrokerId(1) })

@@ -27,6 +27,23 @@ const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
     doc: `${what}, as partition:broker,…; * = all replicas of the topic.`
   })
 
+const schemaValidation = (field: string): ReturnType<typeof booleanKey> =>
+  booleanKey({
+    defaultValue: false,
+    own: true,
+    doc: `Whether each ${field} must carry the id of a schema that is registered for the topic. Null passes. The payload is not checked.`
+  })
+
+const strategyClass = (name: string): string => `io.confluent.kafka.serializers.subject.${name}Strategy`
+
+const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
+  stringKey({
+    defaultValue: strategyClass('TopicName'),
+    allowed: ['TopicName', 'RecordName', 'TopicRecordName'].map(strategyClass),
+    own: true,
+    doc: `The subject that confluent.${field}.schema.validation looks in: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
+  })
+
 /** Every config of a topic that Gregor acts on, with Kafka's names, defaults and bounds. */
 export const topicKeys = configKeys({
   'cleanup.policy': listKey({
@@ -63,6 +80,10 @@ export const topicKeys = configKeys({
     brokerDefault: 'compression.zstd.level',
     doc: 'The level for compression.type=zstd, from negative (fast) to 22 (small).'
   }),
+  'confluent.key.schema.validation': schemaValidation('key'),
+  'confluent.key.subject.name.strategy': subjectNameStrategy('key'),
+  'confluent.value.schema.validation': schemaValidation('value'),
+  'confluent.value.subject.name.strategy': subjectNameStrategy('value'),
   'delete.retention.ms': longKey({
     defaultValue: 86_400_000,
     min: 0,
@@ -98,6 +119,11 @@ export const topicKeys = configKeys({
   'follower.replication.throttled.replicas': throttledReplicas(
     'Replicas that copy no faster than follower.replication.throttled.rate of their broker while they are not in sync'
   ),
+  'gregor.protected': booleanKey({
+    defaultValue: false,
+    own: true,
+    doc: 'Whether only super.users can write to the topic or delete it, whatever the ACLs allow. The schema registry sets it for _schemas.'
+  }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
     min: 0,

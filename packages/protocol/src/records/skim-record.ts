@@ -1,5 +1,5 @@
 import { malformed } from '../wire/protocol-error.ts'
-import type { Reader } from '../wire/reader.ts'
+import { Reader } from '../wire/reader.ts'
 import { readVarint, readVarlong } from './varint.ts'
 
 /** Where a record lies among the uncompressed records of its batch. */
@@ -38,6 +38,22 @@ export function skimRecord(reader: Reader): SkimmedRecord {
   }
   if (reader.position !== end) throw malformed(`its length is ${length} bytes, but its fields take others`)
   return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
+}
+
+/** The value of the last header with this name, unless it is null. `records` is what the record was skimmed from. */
+export function headerOf(records: Buffer, record: SkimmedRecord, name: Buffer): Buffer | undefined {
+  const start = record.valueStart + Math.max(record.valueBytes, 0)
+  if (record.end - start < name.length) return undefined
+  const reader = new Reader(records)
+  reader.position = start
+  let value: Buffer | undefined
+  for (let left = readVarint(reader); left > 0; left--) {
+    const keyBytes = skipBytes(reader, 0)
+    const isNamed = keyBytes === name.length && name.compare(records, reader.position - keyBytes, reader.position) === 0
+    const valueBytes = skipBytes(reader, -1)
+    if (isNamed) value = valueBytes === -1 ? undefined : records.subarray(reader.position - valueBytes, reader.position)
+  }
+  return value
 }
 
 /** Returns the length, which is -1 for null. */

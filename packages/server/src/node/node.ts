@@ -324,6 +324,7 @@ class Node {
     const brokerPeers = new PeerPool(peers)
     const memoryPlan = planMemory(values['gregor.memory.max.bytes'])
     const memory = createBrokerMemory(memoryPlan)
+    const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
     const replicas = new ReplicaManager({
       ...platformFor(platform, 'replication'),
       self: { brokerId: nodeId, brokerEpoch: () => controller.lifecycle.brokerEpoch },
@@ -333,7 +334,7 @@ class Node {
       isrAuthority: client,
       openFollowStream: (leader) => brokerPeers.connect(leader).follow(),
       detector,
-      prepareBatch: prepareWithin(memory.requests, platform.prepareBatch),
+      prepareBatch,
       reportPeerDown: (peer) => this.#peerLost(peer),
       onSettled: () => controller.lifecycle.applied(),
       config: values,
@@ -393,6 +394,7 @@ class Node {
         groups,
         transactions,
         brokers,
+        checkSchemas: platform.schemaChecks?.(this.#http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
         logDirs: this.#logs
       }
     })

@@ -1,7 +1,9 @@
 import type { Clock, FileSystem, Logger, LoggerTree, Metrics, Random, Scheduler } from '@gregor/base'
-import type { CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/broker'
+import type { CheckSchemas, CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/broker'
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
+import type { HttpNode } from '@gregor/http'
 import type { FolderLocks, FolderSurvey, OpenCompactionPass } from '@gregor/log'
+import type { PrepareBatch } from '@gregor/replication'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
 
@@ -40,6 +42,8 @@ export interface Platform {
   readonly createClientListener: CreateClientListener
   /** Loads what serves HTTP clients; optional. */
   readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
+  /** Checks records for topics that demand registered schemas. A platform without a schema registry takes all records. */
+  readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
   /** For tests that answer requests of clients in another way. */
   readonly interceptRequests?: InterceptRequests
 }

@@ -30,6 +30,7 @@ import { inSyncOf } from './in-sync.ts'
 import { endpointText } from './listen-problem.ts'
 import { type Readiness, type RunningNode, runNode } from './node.ts'
 import type { Platform } from './platform.ts'
+import { schemaChecks } from './schema-checks.ts'
 
 /** A node that runs in this process. */
 export interface GregorNode {
@@ -222,6 +223,7 @@ function hostPlatform({
       ),
     ...threads,
     openHttp,
+    schemaChecks,
     createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
   }
 }

@@ -1,0 +1,35 @@
+import { asError } from '@gregor/base'
+import { ErrorCode, errorInfo, type RecordsFault } from '@gregor/protocol'
+import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
+import type { CheckSchemas, SchemaRule } from '../ports.ts'
+import { refusedOutcome } from '../transactions/transactional-entries.ts'
+
+/** A batch for a topic that demands registered schemas. */
+export interface SchemaEntry {
+  /** Its index in the append. */
+  readonly entry: number
+  readonly rules: readonly SchemaRule[]
+}
+
+/** Has the schema registry check the batches. Resolves with the outcomes of the refused ones by their index. */
+export async function checkSchemaEntries(
+  ports: { readonly checkSchemas: CheckSchemas; readonly replicas: Replicas },
+  entries: readonly AppendEntry[],
+  demanding: readonly SchemaEntry[]
+): Promise<ReadonlyMap<number, AppendOutcome>> {
+  const refused = new Map<number, AppendOutcome>()
+  const check = async ({ entry, rules }: SchemaEntry): Promise<void> => {
+    const fault = await ports.checkSchemas(entries[entry]!.records, rules).catch(unchecked)
+    if (fault === undefined) return
+    refused.set(entry, { ...refusedOutcome(fault.code), errorMessage: fault.message, recordErrors: fault.recordErrors })
+    if (errorInfo(fault.code).retriable) ports.replicas.postpone(entries[entry]!)
+  }
+  await Promise.all(demanding.map(check))
+  return refused
+}
+
+/** With this code every producer tries again, and knows that nothing was appended. */
+const unchecked = (error: unknown): RecordsFault => ({
+  code: ErrorCode.NOT_ENOUGH_REPLICAS,
+  message: `The schema ids of the batch cannot be checked against topic _schemas now: ${asError(error).message}`
+})

@@ -1,0 +1,54 @@
+import { type BrokerConfigValues, ConfigResourceType, defaultTopicConfig } from '@gregor/config'
+import { brokerPrincipal, superUsersOf, type TopicImage } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import type { MetadataSource, SchemaRule } from '../ports.ts'
+import type { ProduceFault } from './produce-checks.ts'
+
+/** What the config of a topic asks of those who write to it. */
+export interface TopicGuard {
+  readonly isProtected: boolean
+  readonly schemaRules: readonly SchemaRule[]
+}
+
+const unguarded: TopicGuard = { isProtected: false, schemaRules: [] }
+
+/** Knows the guard of each topic. A produce request pays one look-up for it. */
+export class TopicGuards {
+  readonly #metadata: MetadataSource
+  readonly #superUsers: ReadonlySet<string>
+  #known = new WeakMap<TopicImage, TopicGuard>()
+
+  constructor(metadata: MetadataSource, settings: Pick<BrokerConfigValues, 'super.users'>) {
+    this.#metadata = metadata
+    this.#superUsers = superUsersOf(settings['super.users'])
+    metadata.onDelta(({ configs }) => {
+      if (configs.length > 0) this.#known = new WeakMap()
+    })
+  }
+
+  /** The guard as it applies to a principal. Super users pass the protection, and what brokers write is never checked. */
+  of(topic: TopicImage, principal: string): TopicGuard {
+    let guard = this.#known.get(topic)
+    if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic.name)))
+    if (guard === unguarded || principal === brokerPrincipal) return unguarded
+    return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
+  }
+
+  #read(topic: string): TopicGuard {
+    const set = this.#metadata.image.configOverrides(ConfigResourceType.topic, topic)
+    const isProtected = set.get('gregor.protected') === 'true'
+    const fields = (['key', 'value'] as const).filter(
+      (field) => set.get(`confluent.${field}.schema.validation`) === 'true'
+    )
+    const schemaRules = fields.map((field) => {
+      const key = `confluent.${field}.subject.name.strategy` as const
+      return { topic, field, strategy: set.get(key) ?? defaultTopicConfig[key] }
+    })
+    return isProtected || schemaRules.length > 0 ? { isProtected, schemaRules } : unguarded
+  }
+}
+
+export const protectedFault = (topic: string): ProduceFault => ({
+  errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  errorMessage: `Topic ${topic} is protected: only super.users can write to it or delete it. Set its config gregor.protected to false to lift that`
+})

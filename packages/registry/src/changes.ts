@@ -1,0 +1,61 @@
+import type { Caller } from '@gregor/http'
+import { type Action, requireRight } from './access.ts'
+import type { Decision } from './core/decision.ts'
+import { deleteContext, deleteSubject, deleteVersion } from './core/deleting.ts'
+import { errors } from './core/errors.ts'
+import { deleteConfig, deleteMode, setConfig, setMode } from './core/settings.ts'
+import type { RegistryState } from './core/state.ts'
+import { globalScope, isValidScope } from './core/subject.ts'
+import { register, type Setting } from './proposals.ts'
+
+interface Kind<Input, Answer> {
+  /** `administer` needs a right on the cluster, whatever the scope. */
+  readonly action: Action | 'administer'
+  /** It sets something: doing it twice is harmless, and it needs a valid name and room. */
+  readonly sets: boolean
+  readonly decide: (setting: Setting, input: Input) => Decision<Answer> | Promise<Decision<Answer>>
+}
+
+const byState =
+  <Input, Answer>(decide: (state: RegistryState, input: Input) => Decision<Answer>) =>
+  ({ state }: Setting, input: Input) =>
+    decide(state, input)
+
+/** Every change of the registry, by its name in the audit log. Inputs and answers are JSON, so they can go to the leader. */
+const table = {
+  RegisterSchema: { action: 'register', sets: true, decide: register },
+  DeleteSchemaVersion: { action: 'delete', sets: false, decide: byState(deleteVersion) },
+  DeleteSubject: { action: 'delete', sets: false, decide: byState(deleteSubject) },
+  DeleteSchemaContext: { action: 'administer', sets: false, decide: byState(deleteContext) },
+  SetSchemaConfig: { action: 'configure', sets: true, decide: byState(setConfig) },
+  DeleteSchemaConfig: { action: 'configure', sets: false, decide: byState(deleteConfig) },
+  // An import chooses ids, which all subjects share.
+  SetSchemaMode: { action: 'administer', sets: true, decide: byState(setMode) },
+  DeleteSchemaMode: { action: 'administer', sets: false, decide: byState(deleteMode) }
+} as const
+
+export type ChangeName = keyof typeof table
+export type InputOf<Name extends ChangeName> = Parameters<(typeof table)[Name]['decide']>[1]
+export type AnswerOf<Name extends ChangeName> = Awaited<ReturnType<(typeof table)[Name]['decide']>>['answer']
+
+export const changes: { readonly [Name in ChangeName]: Kind<InputOf<Name>, AnswerOf<Name>> } = table
+
+export interface Change<Name extends ChangeName = ChangeName> {
+  readonly name: Name
+  readonly input: InputOf<Name>
+}
+
+/** Checks what does not depend on the content of the registry. */
+export function admit(caller: Caller, { name, input: { scope } }: Change): void {
+  const { action, sets } = changes[name]
+  if (action === 'administer') requireRight(caller, 'configure', globalScope)
+  else requireRight(caller, action, scope)
+  if (sets && !isValidScope(scope)) throw errors.invalidSubject(scope)
+}
+
+export function audit(caller: Caller, { name, input }: Change, answer: unknown): void {
+  const { scope, ...asked } = input
+  const details = 'draft' in asked ? JSON.stringify(answer, ['id', 'version']) : JSON.stringify(asked)
+  const resource = scope === globalScope ? 'schema registry' : `subject ${scope}`
+  caller.changed({ operation: name, resource, details: details.slice(0, 1000) })
+}

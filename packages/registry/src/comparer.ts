@@ -1,0 +1,115 @@
+import { HttpError } from '@gregor/http'
+import type { Outcome, SchemaFacts, SchemaService, Verdict } from '@gregor/schemas'
+import { errors } from './core/errors.ts'
+import { configInForce } from './core/queries.ts'
+import { pinnedReferences, type Placed, referencesText, sourceOf } from './core/references.ts'
+import type { Proposal } from './core/registering.ts'
+import type { Version } from './core/schema.ts'
+import type { RegistryState } from './core/state.ts'
+
+type Facts = Omit<SchemaFacts, 'text'>
+
+/** A proposal that is valid, in the form in which it is stored. */
+export interface Parsed {
+  readonly proposal: Proposal
+  readonly facts: Facts
+  readonly normalize: boolean
+}
+
+/** Stored schemas that go to the thread together. */
+const atOnce = 16
+
+/** Answers what the core cannot, because it takes a parser. A stored schema is parsed when it is first compared. */
+export class Comparer {
+  readonly #formats: SchemaService
+  readonly #plain = new WeakMap<Version, Facts | undefined>()
+  readonly #normalized = new WeakMap<Version, Facts | undefined>()
+
+  constructor(formats: SchemaService) {
+    this.#formats = formats
+  }
+
+  /** With `isLookup`, a schema passes that is no longer accepted as a new one. */
+  async parse(
+    state: RegistryState,
+    sent: Proposal,
+    options: { readonly normalize: boolean; readonly isLookup?: boolean }
+  ): Promise<Parsed> {
+    const config = configInForce(state, sent.subject)
+    const normalize = options.normalize || config.normalize === true
+    const stored = options.isLookup === true || sent.id !== undefined || config.validateNewSchemas === false
+    const references = pinnedReferences(state, sent)
+    const source = sourceOf(state, { ...sent, references })
+    const { text, ...facts } = valueOf(await this.#formats.inspect(source, { normalize, stored }))
+    if (normalize) references.sort((a, b) => (a.name < b.name ? -1 : 1))
+    return { proposal: { ...sent, schema: text, references }, facts, normalize }
+  }
+
+  /** The first of `versions` whose id stands for this schema. */
+  async findSame(
+    state: RegistryState,
+    { proposal, facts, normalize }: Parsed,
+    versions: readonly Version[]
+  ): Promise<Version | undefined> {
+    const references = referencesText(proposal)
+    const isSame = (stored: Version, known: Facts | undefined): boolean =>
+      referencesText(stored) === references
+        ? known?.fingerprint === facts.fingerprint
+        : // Avro's serializers send a schema with its references written out.
+          references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
+    const cache = normalize ? this.#normalized : this.#plain
+    for (const some of slices(versions.filter(({ schemaType }) => schemaType === proposal.schemaType))) {
+      const owners = some.map((version) => state.ownerOfId(version))
+      const unparsed = owners.filter((owner) => !cache.has(owner))
+      await Promise.all(unparsed.map((owner) => this.factsOf(state, owner, normalize)))
+      const index = owners.findIndex((owner) => isSame(owner, cache.get(owner)))
+      if (index !== -1) return some[index]
+    }
+    return undefined
+  }
+
+  /** Undefined for a schema that cannot be read. Another registry may have stored one, and it must not block the others. */
+  async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
+    const cache = normalize ? this.#normalized : this.#plain
+    if (cache.has(version)) return cache.get(version)
+    try {
+      const source = sourceOf(state, version)
+      const outcome = await this.#formats.inspect(source, { normalize, stored: true })
+      if (!outcome.ok && outcome.error.kind === 'schema') cache.set(version, undefined)
+      const { text: _text, ...facts } = valueOf(outcome)
+      cache.set(version, facts)
+      return facts
+    } catch (error) {
+      if (isInvalid(error)) return undefined
+      throw error
+    }
+  }
+
+  /** Whether a schema is compatible with earlier versions, at the level of its subject. */
+  async judge(state: RegistryState, schema: Placed, versions: readonly Version[]): Promise<Verdict> {
+    const { compatibilityLevel: level, compatibilityPolicy: policy } = configInForce(state, schema.subject)
+    const candidate = sourceOf(state, schema)
+    const warnings: string[] = []
+    for (const some of slices(versions).reverse()) {
+      const earlier = some.map((version) => ({ version: version.version, schema: sourceOf(state, version) }))
+      const verdict = valueOf(await this.#formats.check({ level, policy, candidate, earlier }))
+      if (!verdict.compatible) return verdict
+      warnings.push(...verdict.warnings)
+    }
+    return { compatible: true, messages: [], warnings }
+  }
+}
+
+export const isInvalid = (error: unknown): error is HttpError => error instanceof HttpError && error.status === 422
+
+export function valueOf<Value>(outcome: Outcome<Value>): Value {
+  if (outcome.ok) return outcome.value
+  const { kind, message } = outcome.error
+  throw kind === 'busy' ? errors.timeout(message) : errors.invalidSchema(message)
+}
+
+function slices<Item>(items: readonly Item[]): Item[][] {
+  return Array.from({ length: Math.ceil(items.length / atOnce) }, (_, at) =>
+    items.slice(at * atOnce, (at + 1) * atOnce)
+  )
+}

@@ -1,0 +1,69 @@
+import { errors } from './errors.ts'
+import { canonicalText, type Fields, objectIn, objectsIn, present, textIn } from './fields.ts'
+
+/** What a schema carries for its clients. The registry stores and merges it, and the clients run the rules. */
+export interface Contract {
+  readonly metadata?: Fields | undefined
+  readonly ruleSet?: Fields | undefined
+}
+
+const ruleLists = ['migrationRules', 'domainRules', 'encodingRules']
+/** The property that makes a new version of a schema that is otherwise the same. */
+const versionProperty = 'confluent:version'
+
+export function metadataIn(fields: Fields, name: string): Fields | undefined {
+  const metadata = objectIn(fields, name)
+  for (const part of ['tags', 'properties']) objectIn(metadata ?? {}, part)
+  return metadata
+}
+
+export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
+  const ruleSet = objectIn(fields, name)
+  for (const list of ruleLists) {
+    const names = rulesOf(ruleSet, list).map((rule) => textIn(rule, 'name') ?? '')
+    if (names.includes('') || new Set(names).size < names.length) {
+      throw errors.invalidRules(`each of the ${list} needs a name of its own.`)
+    }
+  }
+  return ruleSet
+}
+
+const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] => objectsIn(ruleSet ?? {}, list) ?? []
+
+export const propertiesOf = ({ metadata }: Contract): Fields => objectIn(metadata ?? {}, 'properties') ?? {}
+
+export const namesVersion = (contract: Contract): boolean => propertiesOf(contract)[versionProperty] !== undefined
+
+export function withVersion(contract: Contract, version: number | undefined): Contract {
+  const properties = { ...propertiesOf(contract), [versionProperty]: version?.toString() }
+  return { metadata: { ...contract.metadata, properties }, ruleSet: contract.ruleSet }
+}
+
+export const contractText = ({ metadata, ruleSet }: Contract): string => canonicalText({ metadata, ruleSet })
+
+/** Where both have a tag, property or rule of the same name, `over` wins. */
+export function mergeContracts(under: Contract, over: Contract): Contract {
+  return { metadata: mergeMetadata(under.metadata, over.metadata), ruleSet: mergeRuleSets(under.ruleSet, over.ruleSet) }
+}
+
+function mergeMetadata(under: Fields | undefined, over: Fields | undefined): Fields | undefined {
+  if (under === undefined || over === undefined) return under ?? over
+  const both = (name: string): Fields => ({ ...objectIn(under, name), ...objectIn(over, name) })
+  const sensitive = [...new Set([under['sensitive'] ?? [], over['sensitive'] ?? []].flat())]
+  return withoutEmpty({ tags: both('tags'), properties: both('properties'), sensitive })
+}
+
+function mergeRuleSets(under: Fields | undefined, over: Fields | undefined): Fields | undefined {
+  if (under === undefined || over === undefined) return under ?? over
+  const lists = ruleLists.map((list) => {
+    const replaced = new Set(rulesOf(over, list).map((rule) => rule['name']))
+    return [
+      list,
+      [...rulesOf(under, list).filter((rule) => !replaced.has(rule['name'])), ...rulesOf(over, list)]
+    ] as const
+  })
+  return withoutEmpty({ ...under, ...present(over), ...Object.fromEntries(lists) })
+}
+
+const withoutEmpty = (fields: Fields): Fields =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => canonicalText(value) !== ''))

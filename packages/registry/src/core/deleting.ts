@@ -1,0 +1,102 @@
+import type { Decision } from './decision.ts'
+import { errors } from './errors.ts'
+import { existingVersion, existingVersions, requireWritable } from './queries.ts'
+import { type Entry, versionEntry } from './records.ts'
+import { idsOf } from './references.ts'
+import { isLive, type Version, type VersionName } from './schema.ts'
+import type { RegistryState } from './state.ts'
+import { contextOf, defaultContext } from './subject.ts'
+
+export interface Deletion {
+  readonly scope: string
+  readonly permanent: boolean
+}
+
+export function deleteSubject(state: RegistryState, { scope: subject, permanent }: Deletion): Decision<number[]> {
+  requireWritable(state, subject)
+  const all = existingVersions(state, subject, { deleted: true })
+  const live = all.filter(isLive)
+  if (permanent) {
+    if (live.length > 0) throw errors.subjectNotDeleted(subject)
+    return { entries: [...purge(state, all), ...dropSettings(state, subject)], answer: numbersOf(all) }
+  }
+  if (live.length === 0) throw errors.subjectDeleted(subject)
+  requireUnreferenced(state, live, isLive)
+  // Compaction keeps only the last such record, so it must cover what earlier ones did.
+  return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], answer: numbersOf(live) }
+}
+
+export function deleteVersion(
+  state: RegistryState,
+  deletion: Deletion & { readonly version: VersionName }
+): Decision<number> {
+  const { scope: subject, version: name, permanent } = deletion
+  requireWritable(state, subject)
+  const all = existingVersions(state, subject, { deleted: true })
+  const found = permanent && name === 'latest' ? all.at(-1)! : existingVersion(state, subject, name, { deleted: true })
+  const answer = found.version
+  if (permanent) {
+    if (!found.deleted) throw errors.versionNotDeleted(subject, answer)
+    return { entries: [...purge(state, [found]), ...(all.length === 1 ? dropSettings(state, subject) : [])], answer }
+  }
+  if (found.deleted) throw errors.versionDeleted(subject, answer)
+  requireUnreferenced(state, [found], isLive)
+  return { entries: [{ ...found, deleted: true }, ...rivalsOf(state, found)].map(versionEntry), answer }
+}
+
+/** Other schemas that were given the id of this one. They must stay behind it in the topic, or one would win after compaction. */
+function rivalsOf(state: RegistryState, version: Version): Version[] {
+  if (state.ownerOfId(version) !== version) return []
+  return state.withId(contextOf(version.subject), version.id).filter(({ guid }) => guid !== version.guid)
+}
+
+export function deleteContext(state: RegistryState, { scope }: { readonly scope: string }): Decision<null> {
+  const context = contextOf(scope)
+  if (state.versionsIn(scope).length > 0) throw errors.contextNotEmpty(context)
+  const exists = context !== defaultContext && state.contexts().includes(context)
+  return { entries: exists ? [{ type: 'CONTEXT', context }] : [], answer: null }
+}
+
+/** Removes versions for good. Their ids stay taken. */
+export function purge(state: RegistryState, versions: readonly Version[]): Entry[] {
+  requireUnreferenced(state, versions, () => true)
+  const contexts = new Set(versions.map(({ subject }) => contextOf(subject)))
+  const removals = versions.toReversed().map(({ subject, version }): Entry => ({ type: 'SCHEMA', subject, version }))
+  return [...highestIdEntries(state, contexts), ...removals]
+}
+
+/** Notes the highest ids that another registry has deleted, before compaction removes their last trace. */
+export function idsToKeep(state: RegistryState): Entry[] {
+  const atRisk = [...state.highestIds].filter(
+    ([context, id]) => state.notedIds.get(context) !== id && state.withId(context, id).length === 0
+  )
+  return highestIdEntries(
+    state,
+    atRisk.map(([context]) => context)
+  )
+}
+
+function highestIdEntries(state: RegistryState, contexts: Iterable<string>): Entry[] {
+  return Array.from(contexts, (context) => ({ type: 'NOOP', context, value: state.highestIds.get(context) ?? 0 }))
+}
+
+function requireUnreferenced(
+  state: RegistryState,
+  versions: readonly Version[],
+  counts: (referrer: Version) => boolean
+): void {
+  const leaving = new Set(versions)
+  for (const version of versions) {
+    const referrers = state.referrersOf(version).filter((referrer) => counts(referrer) && !leaving.has(referrer))
+    if (referrers.length > 0) throw errors.referenced(version.subject, version.version, idsOf(referrers))
+  }
+}
+
+function dropSettings(state: RegistryState, subject: string): Entry[] {
+  const entries: Entry[] = []
+  if (state.modes.has(subject)) entries.push({ type: 'MODE', subject })
+  if (state.configs.has(subject)) entries.push({ type: 'CONFIG', subject })
+  return entries
+}
+
+const numbersOf = (versions: readonly Version[]): number[] => versions.map(({ version }) => version)

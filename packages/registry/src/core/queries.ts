@@ -1,0 +1,81 @@
+import type { CompatibilityLevel, SchemaTag } from '@gregor/schemas'
+import type { Config, Mode } from './config.ts'
+import { errors } from './errors.ts'
+import { isLive, type Version, type VersionName } from './schema.ts'
+import type { RegistryState } from './state.ts'
+import { contextOf, defaultContext, globalScope, isSubject, qualified, scopesAround, splitSubject } from './subject.ts'
+
+export type ConfigInForce = Config & { readonly compatibilityLevel: CompatibilityLevel }
+
+/** Each field comes from the nearest scope that sets it. */
+export function configInForce(state: RegistryState, scope: string): ConfigInForce {
+  return scopesAround(scope).reduceRight<ConfigInForce>((outer, name) => ({ ...outer, ...state.configs.get(name) }), {
+    compatibilityLevel: 'BACKWARD'
+  })
+}
+
+/** What a scope sets itself, with the level in force: clients expect one in every answer. */
+export function ownConfig(state: RegistryState, scope: string): ConfigInForce | undefined {
+  const own = state.configs.get(scope)
+  if (own === undefined && scope !== globalScope) return undefined
+  return { ...own, compatibilityLevel: configInForce(state, scope).compatibilityLevel }
+}
+
+export function modeInForce(state: RegistryState, scope: string): Mode {
+  const modes = scopesAround(scope).flatMap((name) => state.modes.get(name) ?? [])
+  return modes.includes('READONLY_OVERRIDE') ? 'READONLY_OVERRIDE' : (modes[0] ?? 'READWRITE')
+}
+
+export function ownMode(state: RegistryState, scope: string): Mode | undefined {
+  return scope === globalScope ? modeInForce(state, scope) : state.modes.get(scope)
+}
+
+export function requireWritable(state: RegistryState, scope: string): void {
+  if (!modeInForce(state, scope).startsWith('READONLY')) return
+  const what = scope === globalScope ? 'The registry' : `Subject ${scope}`
+  throw errors.notPermitted(`${what} is in read-only mode. Set the mode to READWRITE first.`)
+}
+
+/** The subject that a name stands for. */
+export function unaliased(state: RegistryState, subject: string): string {
+  const alias = state.configs.get(subject)?.alias
+  return alias && isSubject(subject) ? qualified(alias, contextOf(subject)) : subject
+}
+
+/** The versions of a subject that must have some. */
+export function existingVersions(state: RegistryState, subject: string, { deleted = false } = {}): Version[] {
+  const versions = state.versionsOf(subject).filter((version) => deleted || isLive(version))
+  if (versions.length === 0) throw errors.noSubject(subject)
+  return versions
+}
+
+export function existingVersion(
+  state: RegistryState,
+  subject: string,
+  name: VersionName,
+  { deleted = false } = {}
+): Version {
+  const versions = existingVersions(state, subject, { deleted })
+  const found =
+    name === 'latest'
+      ? (versions.findLast(isLive) ?? versions.at(-1))
+      : versions.find(({ version }) => version === name)
+  if (found === undefined) throw errors.noVersion(name)
+  return found
+}
+
+/** Where a lookup searches: a subject without a context stands for its name in all contexts, the default one first. */
+export function namesakes(state: RegistryState, subject: string): string[] {
+  return contextOf(subject) === defaultContext
+    ? state.contexts().map((context) => qualified(subject, context))
+    : [subject]
+}
+
+/** The versions that have an id or a GUID. Each context counts its own ids, so `hint` tells which one is meant. */
+export function versionsTagged(state: RegistryState, tag: SchemaTag, hint = globalScope): Version[] {
+  if ('guid' in tag) return state.withGuid(tag.guid.toLowerCase())
+  const { name } = splitSubject(hint)
+  const found = namesakes(state, hint).map((subject) => state.withId(contextOf(subject), tag.id))
+  const ofSubject = found.find((versions) => versions.some(({ subject }) => splitSubject(subject).name === name))
+  return ofSubject ?? found.find((versions) => versions.length > 0) ?? []
+}

@@ -1,0 +1,61 @@
+import type { ResolvedReference, SchemaSource } from '@gregor/schemas'
+import { errors } from './errors.ts'
+import { type Content, isLive, type Reference, type Version } from './schema.ts'
+import type { RegistryState } from './state.ts'
+import { contextOf, qualified } from './subject.ts'
+
+/** A schema in its subject, whose context is that of its references too. */
+export type Placed = Content & { readonly subject: string }
+
+/** Limits of all that one schema refers to, directly or not. */
+const referencesMax = 1000
+const referencedMiBMax = 8
+
+export function targetOf(state: RegistryState, from: string, { name, subject: named, version }: Reference): Version {
+  const subject = qualified(named, contextOf(from))
+  const target = version === -1 ? state.versionsOf(subject).findLast(isLive) : state.at({ subject, version })
+  if (target !== undefined) return target
+  throw errors.invalidSchema(
+    `the reference "${name}" needs version ${version} of subject '${subject}', which does not exist. Register that first.`
+  )
+}
+
+/** The references with a number in place of "latest", so that the meaning of an id never changes. */
+export function pinnedReferences(state: RegistryState, { subject, references }: Placed): Reference[] {
+  return references.map((reference) => ({ ...reference, version: targetOf(state, subject, reference).version }))
+}
+
+/** A schema with the texts of all that it refers to. */
+export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
+  const references: ResolvedReference[] = []
+  const seen = new Set<string>()
+  let length = 0
+  const visit = (from: Placed): void => {
+    for (const reference of from.references) {
+      if (seen.has(reference.name)) continue
+      seen.add(reference.name)
+      const target = targetOf(state, from.subject, reference)
+      length += target.schema.length
+      if (seen.size > referencesMax || length > referencedMiBMax * 2 ** 20) {
+        throw errors.tooLarge(
+          `A schema can refer to at most ${referencesMax} others, with ${referencedMiBMax} MiB in all.`
+        )
+      }
+      visit(target)
+      references.push({ name: reference.name, text: target.schema })
+    }
+  }
+  visit(schema)
+  return { type: schema.schemaType, text: schema.schema, references }
+}
+
+/** Equal for schemas that refer to the same versions by the same names. */
+export function referencesText({ subject: from, references }: Placed): string {
+  const texts = references.map(({ name, subject, version }) =>
+    JSON.stringify([name, qualified(subject, contextOf(from)), version])
+  )
+  return texts.sort().join()
+}
+
+export const idsOf = (versions: readonly Version[]): number[] =>
+  [...new Set(versions.map(({ id }) => id))].sort((a, b) => a - b)

@@ -1,0 +1,155 @@
+import { isImport } from './config.ts'
+import { type Contract, contractText, mergeContracts, namesVersion, propertiesOf, withVersion } from './contract.ts'
+import type { Decision } from './decision.ts'
+import { errors } from './errors.ts'
+import { int32Max } from './fields.ts'
+import { configInForce, modeInForce, requireWritable } from './queries.ts'
+import { type Entry, versionEntry } from './records.ts'
+import { type Placed, referencesText, targetOf } from './references.ts'
+import { type Draft, guidOf, isLive, type Version } from './schema.ts'
+import type { RegistryState } from './state.ts'
+import { contextOf, scopeOfContext } from './subject.ts'
+
+/** The rules of registering. They never parse a schema: the caller tells them which texts mean the same. */
+
+export type Proposal = Draft & Placed
+
+export function checkMode(state: RegistryState, { subject, id }: Proposal): void {
+  requireWritable(state, subject)
+  const mode = modeInForce(state, subject)
+  if (isImport(mode) && id === undefined) {
+    throw errors.notPermitted(`Subject ${subject} is in mode ${mode}. Send an id, or set the mode to READWRITE.`)
+  }
+  if (!isImport(mode) && id !== undefined) {
+    throw errors.notPermitted(`Subject ${subject} is not in import mode. Leave out the id, or set the mode to IMPORT.`)
+  }
+}
+
+/** A proposal that has only metadata or rules means the latest schema. */
+export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
+  if (proposal.schema.trim() !== '') return proposal
+  const latest = state.versionsOf(proposal.subject).findLast(isLive)
+  if (latest === undefined || (proposal.metadata ?? proposal.ruleSet) === undefined) throw errors.emptySchema()
+  return { ...proposal, schema: latest.schema, schemaType: latest.schemaType, references: latest.references }
+}
+
+/** The metadata and rules of a new version: its own or else those of the latest, between the config's defaults and overrides. */
+export function contractFor(state: RegistryState, proposal: Proposal): Contract {
+  const { subject, metadata, ruleSet } = proposal
+  if (proposal.id !== undefined) return { metadata, ruleSet }
+  const latest = state.versionsOf(subject).findLast(isLive)
+  const contract = configured(state, subject, {
+    metadata: metadata ?? latest?.metadata,
+    ruleSet: ruleSet ?? latest?.ruleSet
+  })
+  const isNumbered = proposal.version !== undefined || namesVersion(contract)
+  return isNumbered ? withVersion(contract, nextVersion(state, subject)) : contract
+}
+
+function configured(state: RegistryState, subject: string, own: Contract): Contract {
+  const config = configInForce(state, subject)
+  const defaults = { metadata: config.defaultMetadata, ruleSet: config.defaultRuleSet }
+  const overrides = { metadata: config.overrideMetadata, ruleSet: config.overrideRuleSet }
+  return mergeContracts(mergeContracts(defaults, own), overrides)
+}
+
+/** The versions of its subject that a proposal is, provided that their texts mean the same. The best match is the first. */
+export function possibleMatches(
+  state: RegistryState,
+  proposal: Proposal,
+  { deleted = false, isLookup = false } = {}
+): Version[] {
+  const { subject, id, version: wanted } = proposal
+  const all = state.versionsOf(subject).reverse()
+  const live = all.filter(isLive)
+  const number = wanted === -1 ? live[0]?.version : wanted
+  const versions = (deleted ? [...live, ...all.filter((version) => version.deleted)] : live).filter(
+    (version) => isLookup || (version.id === (id ?? version.id) && version.version === (number ?? version.version))
+  )
+  const textOf = (contract: Contract): string =>
+    contractText(namesVersion(proposal) ? contract : withVersion(contract, undefined))
+  const asSent = isLookup ? proposal : configured(state, subject, proposal)
+  const contracts = new Set([asSent, contractFor(state, proposal)].map(textOf))
+  return [...contracts].flatMap((text) => versions.filter((version) => textOf(version) === text))
+}
+
+/** The versions whose id a new version takes, provided that their texts mean the same. */
+export function possibleTwins(state: RegistryState, proposal: Proposal): Version[] {
+  const context = contextOf(proposal.subject)
+  const versions =
+    proposal.id === undefined ? state.versionsIn(scopeOfContext(context)) : state.withId(context, proposal.id)
+  const [references, contract] = [referencesText(proposal), contractText(proposal)]
+  return versions.filter((version) => referencesText(version) === references && contractText(version) === contract)
+}
+
+/** The versions that a new one must be compatible with, oldest first. */
+export function comparedVersions(
+  state: RegistryState,
+  proposal: Placed,
+  among = state.versionsOf(proposal.subject)
+): Version[] {
+  const { compatibilityLevel: level, compatibilityGroup: group } = configInForce(state, proposal.subject)
+  if (level === 'NONE') return []
+  const isInGroup = (version: Version): boolean =>
+    !group || propertiesOf(version)[group] === propertiesOf(proposal)[group]
+  const versions = among.filter(isLive).filter(isInGroup)
+  return level.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)
+}
+
+/** Adds a version. `twin` is the same schema, if the context has it already. */
+export function addVersion(state: RegistryState, proposal: Proposal, twin: Version | undefined): Decision<Version> {
+  const { subject } = proposal
+  const context = contextOf(subject)
+  if (proposal.id === undefined) requireLiveReferences(state, proposal)
+  const id = twin?.id ?? freeId(state, proposal)
+  const content = twin === undefined ? { ...proposal, guid: guidOf(proposal) } : state.ownerOfId(twin)
+  const answer: Version = {
+    ...content,
+    subject,
+    id,
+    version: freeVersion(state, proposal),
+    deleted: false,
+    timestamp: undefined
+  }
+  const entries: Entry[] = state.contexts().includes(context) ? [] : [{ type: 'CONTEXT', context, value: true }]
+  entries.push(versionEntry(answer))
+  for (const old of state.versionsOf(subject)) {
+    const isReplaced = old.deleted && old.id === id && old.version < answer.version
+    if (isReplaced && state.referrersOf(old).length === 0)
+      entries.push({ type: 'SCHEMA', subject, version: old.version })
+  }
+  return { entries, answer }
+}
+
+function requireLiveReferences(state: RegistryState, { subject, references }: Placed): void {
+  const gone = references.find((reference) => targetOf(state, subject, reference).deleted)
+  if (gone === undefined) return
+  throw errors.invalidSchema(
+    `the reference "${gone.name}" needs version ${gone.version} of subject '${gone.subject}', which is deleted.`
+  )
+}
+
+function freeId(state: RegistryState, { subject, id: wanted }: Proposal): number {
+  const context = contextOf(subject)
+  const id = wanted ?? (state.highestIds.get(context) ?? 0) + 1
+  if (id > int32Max) throw errors.notPermitted(`Context '${context}' has used its last id. Use another context.`)
+  if (state.withId(context, id).length === 0) return id
+  throw errors.notPermitted(`Id ${id} belongs to another schema. Import into another context to keep both.`)
+}
+
+function freeVersion(state: RegistryState, { subject, id, version: wanted = -1 }: Proposal): number {
+  const next = nextVersion(state, subject)
+  const version = wanted === -1 ? next : wanted
+  if (version > int32Max) throw errors.invalidVersion(String(version))
+  if (id === undefined && version !== next) {
+    throw errors.invalidSchema(`the next version of subject '${subject}' is ${next}, not ${version}.`)
+  }
+  const taken = state.at({ subject, version })
+  if (taken === undefined || taken.id === id) return version
+  throw errors.otherId(
+    `Version ${version} of subject '${subject}' has id ${taken.id}, not ${id}. Delete it permanently first.`
+  )
+}
+
+const nextVersion = (state: RegistryState, subject: string): number =>
+  (state.versionsOf(subject).at(-1)?.version ?? 0) + 1

@@ -1,0 +1,92 @@
+import { schemaGuid, type SchemaType, schemaTypes } from '@gregor/schemas'
+import { type Contract, metadataIn, ruleSetIn } from './contract.ts'
+import { errors } from './errors.ts'
+import { type Fields, integerIn, objectsIn, required, textIn } from './fields.ts'
+
+export interface Reference {
+  readonly name: string
+  readonly subject: string
+  /** -1 = the latest. */
+  readonly version: number
+}
+
+/** What an id stands for. */
+export interface Content extends Contract {
+  readonly schemaType: SchemaType
+  readonly schema: string
+  readonly references: readonly Reference[]
+}
+
+/** One version of a subject. */
+export interface Version extends Content {
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+  readonly guid: string
+  /** Soft-deleted: left out of lists, but still found by its id. */
+  readonly deleted: boolean
+  /** When its record was written. */
+  readonly timestamp?: number | undefined
+}
+
+/** A schema as a client sends it. */
+export interface Draft extends Content {
+  readonly id?: number | undefined
+  /** -1 = the next, unless the latest is the same. */
+  readonly version?: number | undefined
+}
+
+export type VersionName = number | 'latest'
+
+const schemaBytesMax = 1024 * 1024
+
+export function readContent(fields: Fields): Content {
+  const named = textIn(fields, 'schemaType') || 'AVRO'
+  const schemaType = schemaTypes.find((type) => type === named)
+  if (schemaType === undefined) throw errors.invalidSchema(`schemaType must be one of ${schemaTypes.join(', ')}.`)
+  return {
+    schemaType,
+    schema: textIn(fields, 'schema') ?? '',
+    references: (objectsIn(fields, 'references') ?? []).map(readReference),
+    metadata: metadataIn(fields, 'metadata'),
+    ruleSet: ruleSetIn(fields, 'ruleSet')
+  }
+}
+
+const readReference = (fields: Fields): Reference => ({
+  name: required(textIn, fields, 'name'),
+  subject: required(textIn, fields, 'subject'),
+  version: required(integerIn, fields, 'version')
+})
+
+export function readDraft(fields: Fields): Draft {
+  if (typeof (fields['schema'] ?? '') !== 'string') {
+    throw errors.invalidSchema(
+      'the field "schema" must be a string. Put the text of the schema in quotes, as JSON.stringify does.'
+    )
+  }
+  const content = readContent(fields)
+  if (Buffer.byteLength(content.schema) > schemaBytesMax) {
+    throw errors.tooLarge('The schema is larger than 1 MiB. Split it into schemas that refer to each other.')
+  }
+  // Some clients send id -1 and version 0 for none.
+  const id = integerIn(fields, 'id') ?? -1
+  const version = integerIn(fields, 'version') ?? 0
+  if (version < -1) throw errors.invalidVersion(String(version))
+  return { ...content, id: id < 0 ? undefined : id, version: version === 0 ? undefined : version }
+}
+
+/** The fields of records and answers. Both leave out what is the default. */
+export function contentFields({ schemaType, references, metadata, ruleSet, schema }: Content): Fields {
+  return {
+    schemaType: schemaType === 'AVRO' ? undefined : schemaType,
+    references: references.length === 0 ? undefined : references,
+    metadata,
+    ruleSet,
+    schema
+  }
+}
+
+export const guidOf = (content: Content): string => schemaGuid({ ...content, text: content.schema })
+
+export const isLive = ({ deleted }: Version): boolean => !deleted

@@ -1,0 +1,58 @@
+import type { Config, Mode } from './config.ts'
+import type { Decision } from './decision.ts'
+import { purge } from './deleting.ts'
+import { errors } from './errors.ts'
+import { modeInForce, ownConfig, ownMode, requireWritable } from './queries.ts'
+import { isLive } from './schema.ts'
+import type { RegistryState } from './state.ts'
+import { globalScope, hasPrefix, isSubject } from './subject.ts'
+
+export interface Scoped {
+  readonly scope: string
+}
+
+/** Fields that are not named stay as they are. */
+export function setConfig(
+  state: RegistryState,
+  { scope, config }: Scoped & { readonly config: Config }
+): Decision<null> {
+  requireWritable(state, scope)
+  return {
+    entries: [{ type: 'CONFIG', subject: scope, value: { ...state.configs.get(scope), ...config } }],
+    answer: null
+  }
+}
+
+export function deleteConfig(state: RegistryState, { scope }: Scoped): Decision<Config> {
+  requireWritable(state, scope)
+  const answer = ownConfig(state, scope)
+  if (answer === undefined) throw errors.noSubject(scope)
+  return { entries: [{ type: 'CONFIG', subject: scope }], answer }
+}
+
+export function setMode(
+  state: RegistryState,
+  { scope, mode, force }: Scoped & { readonly mode: Mode; readonly force: boolean }
+): Decision<null> {
+  if (mode === 'FORWARD' && scope !== globalScope) throw errors.invalidMode('FORWARD is only for the whole registry.')
+  const beginsImport = mode === 'IMPORT' && modeInForce(state, scope) !== 'IMPORT' && !force
+  const inTheWay = beginsImport ? state.versionsIn(scope) : []
+  if (inTheWay.some(isLive)) {
+    throw errors.notPermitted(
+      'An import cannot begin where there are existing subjects. Delete them, or add ?force=true.'
+    )
+  }
+  return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], answer: null }
+}
+
+/** With `recursive`, the subjects of a context lose their modes too. */
+export function deleteMode(
+  state: RegistryState,
+  { scope, recursive }: Scoped & { readonly recursive: boolean }
+): Decision<Mode> {
+  const isWide = recursive && !isSubject(scope)
+  const answer = isWide ? modeInForce(state, scope) : ownMode(state, scope)
+  if (answer === undefined) throw errors.noSubject(scope)
+  const scopes = [...state.modes.keys()].filter((name) => (isWide ? hasPrefix(name, scope) : name === scope))
+  return { entries: scopes.map((subject) => ({ type: 'MODE', subject })), answer }
+}

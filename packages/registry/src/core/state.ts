@@ -1,0 +1,192 @@
+import { asError } from '@gregor/base'
+import type { Config, Mode } from './config.ts'
+import { type Entry, keyOf, parseRecord, recordOf, salvageId, type StoreRecord } from './records.ts'
+import type { Version } from './schema.ts'
+import { contextOf, defaultContext, isSubject, qualified } from './subject.ts'
+import { type Place, placeText, VersionIndex } from './version-index.ts'
+
+export interface LoggedRecord extends StoreRecord {
+  readonly offset: number
+  readonly timestamp: number
+}
+
+/** About what the objects and indexes of one record take, besides its text. */
+const overheadBytes = 1500
+
+/** The content of the registry, as the records of `_schemas` make it. */
+export class RegistryState {
+  readonly #bySubject = new VersionIndex(({ subject }) => [subject])
+  readonly #byId = new VersionIndex(({ subject, id }) => [idText(contextOf(subject), id)])
+  readonly #byGuid = new VersionIndex(({ guid }) => [guid])
+  readonly #byReference = new VersionIndex(({ subject: own, references }) =>
+    references.map(({ subject, version }) => placeText({ subject: qualified(subject, contextOf(own)), version }))
+  )
+  readonly #configs = new Map<string, Config>()
+  readonly #modes = new Map<string, Mode>()
+  readonly #contexts = new Set<string>()
+  readonly #highestIds = new Map<string, number>()
+  readonly #notedIds = new Map<string, number>()
+  /** For our spelling of a key, the others that the topic has. */
+  readonly #foreignKeys = new Map<string, Set<string>>()
+  readonly #sizes = new Map<string, number>()
+  #bytes = 0
+  #sequence = -1
+
+  get configs(): ReadonlyMap<string, Config> {
+    return this.#configs
+  }
+
+  get modes(): ReadonlyMap<string, Mode> {
+    return this.#modes
+  }
+
+  /** By context. Ids that were deleted permanently count too. */
+  get highestIds(): ReadonlyMap<string, number> {
+    return this.#highestIds
+  }
+
+  /** The highest ids that have a record of their own. */
+  get notedIds(): ReadonlyMap<string, number> {
+    return this.#notedIds
+  }
+
+  /** About how much memory it takes. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** The default context is the first. */
+  contexts(): string[] {
+    return [...new Set([defaultContext, ...this.#contexts])].sort()
+  }
+
+  /** Sorted. Here and below, what is soft-deleted is included. */
+  subjects(): string[] {
+    return this.#bySubject.keys().sort()
+  }
+
+  /** Oldest first. */
+  versionsOf(subject: string): Version[] {
+    return this.#bySubject.all(subject).sort((a, b) => a.version - b.version)
+  }
+
+  /** The versions of a subject or of a whole context. */
+  versionsIn(scope: string): Version[] {
+    if (isSubject(scope)) return this.versionsOf(scope)
+    const subjects = this.#bySubject.keys().filter((subject) => contextOf(subject) === contextOf(scope))
+    return subjects.flatMap((subject) => this.versionsOf(subject))
+  }
+
+  at(place: Place): Version | undefined {
+    return this.#bySubject.find(place.subject, place)
+  }
+
+  withId(context: string, id: number): Version[] {
+    return this.#byId.all(idText(context, id))
+  }
+
+  /** The version that says what the id of this one means. Where a registry gave an id twice, the first wins. */
+  ownerOfId(version: Version): Version {
+    return this.#byId.first(idText(contextOf(version.subject), version.id)) ?? version
+  }
+
+  withGuid(guid: string): Version[] {
+    return this.#byGuid.all(guid)
+  }
+
+  referrersOf(place: Place): Version[] {
+    return this.#byReference.all(placeText(place))
+  }
+
+  /** The records that store an entry. A removal needs a tombstone for each spelling of its key, or compaction would undo it. */
+  recordsOf(entry: Entry): StoreRecord[] {
+    const record = recordOf(entry)
+    const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []
+    return [...Array.from(foreign, (key) => ({ key, value: null })), record]
+  }
+
+  /** Applies the next record. Returns what is wrong with it if it is skipped. */
+  apply(record: LoggedRecord): string | undefined {
+    try {
+      const { entry, sequence } = parseRecord(record, record.timestamp)
+      if (entry === undefined) return undefined
+      const key = keyOf(entry)
+      this.#noteSpelling(key, record)
+      if (entry.value !== undefined && this.#lostRace(sequence, record.offset)) return undefined
+      if (entry.type !== 'DELETE_SUBJECT') this.#noteSize(key, record)
+      this.#change(entry)
+      return undefined
+    } catch (error) {
+      const id = salvageId(record)
+      if (id !== undefined) this.#change(id)
+      return asError(error).message
+    }
+  }
+
+  /** When two nodes of Redpanda write with one sequence, the second does not count. Offsets alone cannot tell: a copy has others. */
+  #lostRace(sequence: number | undefined, offset: number): boolean {
+    if (sequence === undefined) return false
+    if (sequence !== offset && sequence <= this.#sequence) return true
+    this.#sequence = sequence
+    return false
+  }
+
+  #noteSpelling(key: string, record: StoreRecord): void {
+    if (record.key === key) return
+    const spellings = this.#foreignKeys.get(key) ?? new Set()
+    if (record.value === null) spellings.delete(record.key)
+    else spellings.add(record.key)
+    put(this.#foreignKeys, key, spellings.size === 0 ? undefined : spellings)
+  }
+
+  #noteSize(key: string, { value }: StoreRecord): void {
+    const size = value === null ? undefined : key.length + value.length + overheadBytes
+    this.#bytes += (size ?? 0) - (this.#sizes.get(key) ?? 0)
+    put(this.#sizes, key, size)
+  }
+
+  #change(entry: Entry): void {
+    switch (entry.type) {
+      case 'SCHEMA':
+        return this.#replace(this.at(entry), entry.value)
+      case 'CONFIG':
+        return put(this.#configs, entry.subject, entry.value)
+      case 'MODE':
+        return put(this.#modes, entry.subject, entry.value)
+      case 'NOOP':
+        put(this.#notedIds, entry.context, entry.value)
+        return this.#noteId(entry.context, entry.value ?? 0)
+      case 'CONTEXT':
+        if (entry.value) this.#contexts.add(entry.context)
+        else this.#contexts.delete(entry.context)
+        return
+      case 'DELETE_SUBJECT':
+        for (const version of this.versionsOf(entry.subject)) {
+          if (version.version <= (entry.value ?? 0)) this.#replace(version, { ...version, deleted: true })
+        }
+        return
+      case 'CLEAR_SUBJECT':
+        for (const version of this.versionsIn(entry.subject)) {
+          if (entry.value && version.deleted) this.#replace(version, undefined)
+        }
+    }
+  }
+
+  #replace(before: Version | undefined, after: Version | undefined): void {
+    for (const index of [this.#bySubject, this.#byId, this.#byGuid, this.#byReference]) index.replace(before, after)
+    if (after === undefined) return
+    this.#contexts.add(contextOf(after.subject))
+    this.#noteId(contextOf(after.subject), after.id)
+  }
+
+  #noteId(context: string, id: number): void {
+    this.#highestIds.set(context, Math.max(id, this.#highestIds.get(context) ?? 0))
+  }
+}
+
+const idText = (context: string, id: number): string => `${id} ${context}`
+
+function put<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
+  if (value === undefined) map.delete(key)
+  else map.set(key, value)
+}

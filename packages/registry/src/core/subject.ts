@@ -1,0 +1,61 @@
+/**
+ * Names of subjects. Outside of the default context a subject is written `:.context:name`. Configs and modes belong to a
+ * scope: a subject, a context (`:.context:`) or the whole registry (the empty name).
+ */
+
+export const defaultContext = '.'
+export const globalScope = ''
+/** In a prefix, it stands for every context. */
+export const anyContext = ':*:'
+
+export function splitSubject(subject: string): { readonly context: string; readonly name: string } {
+  if (!subject.startsWith(':.')) return { context: defaultContext, name: subject }
+  const end = subject.indexOf(':', 1)
+  if (end === -1) return { context: subject.slice(1), name: '' }
+  return { context: subject.slice(1, end), name: subject.slice(end + 1) }
+}
+
+export const contextOf = (subject: string): string => splitSubject(subject).context
+
+export const scopeOfContext = (context: string): string => (context === defaultContext ? globalScope : `:${context}:`)
+
+export const isSubject = (scope: string): boolean => splitSubject(scope).name !== ''
+
+/** The one spelling of a subject. It is in the context `within`, unless it names its own. */
+export function qualified(subject: string, within = defaultContext): string {
+  const { context, name } = splitSubject(subject)
+  return scopeOfContext(subject.startsWith(':.') ? context : within) + name
+}
+
+/** A context as clients write it in paths: `.a`, `a` or `:.a:`. */
+export function contextNamed(text: string): string {
+  const bare = text.replaceAll(/^:|:$/g, '')
+  return bare.startsWith('.') ? bare : `.${bare}`
+}
+
+export function hasPrefix(subject: string, prefix: string): boolean {
+  const { context, name } = splitSubject(subject)
+  if (prefix.startsWith(anyContext)) return name.startsWith(prefix.slice(anyContext.length))
+  const wanted = splitSubject(prefix)
+  return context === wanted.context && name.startsWith(wanted.name)
+}
+
+/** A scope and those that it inherits from, the nearest first. */
+export const scopesAround = (scope: string): readonly string[] => [
+  scope,
+  scopeOfContext(contextOf(scope)),
+  globalScope,
+  // Confluent's registry keeps the settings of all contexts here.
+  scopeOfContext('.__GLOBAL')
+]
+
+export const subjectLengthMax = 4096
+
+export function isValidScope(scope: string): boolean {
+  const { context, name } = splitSubject(scope)
+  if (scope.length > subjectLengthMax || !/^\.[\w.-]*$/.test(context)) return false
+  return !/\p{Cc}|^:\.|^:\*:|^(?:__GLOBAL|__EMPTY)$/u.test(name)
+}
+
+/** The topic whose ACLs count for a subject. */
+export const topicOf = (subject: string): string => splitSubject(subject).name.replace(/-(?:key|value)$/, '')

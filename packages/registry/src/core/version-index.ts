@@ -1,0 +1,50 @@
+import type { Version } from './schema.ts'
+
+/** Finds versions by keys that are derived from them. Those of one key stay in the order in which they first came. */
+export class VersionIndex {
+  readonly #keysOf: (version: Version) => readonly string[]
+  readonly #groups = new Map<string, Map<string, Version>>()
+
+  constructor(keysOf: (version: Version) => readonly string[]) {
+    this.#keysOf = keysOf
+  }
+
+  keys(): string[] {
+    return [...this.#groups.keys()]
+  }
+
+  all(key: string): Version[] {
+    return [...(this.#groups.get(key)?.values() ?? [])]
+  }
+
+  first(key: string): Version | undefined {
+    return this.#groups.get(key)?.values().next().value
+  }
+
+  find(key: string, place: Place): Version | undefined {
+    return this.#groups.get(key)?.get(placeText(place))
+  }
+
+  /** Adds, changes or removes one version. */
+  replace(before: Version | undefined, after: Version | undefined): void {
+    const keys = new Set(after && this.#keysOf(after))
+    if (before !== undefined) {
+      for (const key of this.#keysOf(before)) if (!keys.has(key)) this.#remove(key, before)
+    }
+    if (after === undefined) return
+    for (const key of keys) {
+      const group = this.#groups.get(key) ?? new Map<string, Version>()
+      this.#groups.set(key, group.set(placeText(after), after))
+    }
+  }
+
+  #remove(key: string, version: Version): void {
+    const group = this.#groups.get(key)
+    group?.delete(placeText(version))
+    if (group?.size === 0) this.#groups.delete(key)
+  }
+}
+
+export type Place = Pick<Version, 'subject' | 'version'>
+
+export const placeText = ({ subject, version }: Place): string => `${version} ${subject}`

@@ -1,0 +1,103 @@
+import type { Caller } from '@gregor/http'
+import type { Verdict } from '@gregor/schemas'
+import { requireReferences, requireRight } from './access.ts'
+import type { Comparer } from './comparer.ts'
+import type { Decision } from './core/decision.ts'
+import { errors } from './core/errors.ts'
+import { existingVersions, namesakes, unaliased } from './core/queries.ts'
+import {
+  addVersion,
+  checkMode,
+  comparedVersions,
+  contractFor,
+  possibleMatches,
+  possibleTwins,
+  type Proposal,
+  withSchema
+} from './core/registering.ts'
+import { type Draft, isLive, type Version, type VersionName } from './core/schema.ts'
+import type { RegistryState } from './core/state.ts'
+import { isSubject } from './core/subject.ts'
+
+/** What clients do with a schema that they send: register it, look it up, or try it. */
+
+export interface Setting {
+  readonly state: RegistryState
+  readonly comparer: Comparer
+  readonly caller: Caller
+}
+
+export interface Submission {
+  readonly scope: string
+  readonly draft: Draft
+  readonly normalize: boolean
+}
+
+/** The version that a submission is already. Producers register at each start, and any broker can answer that. */
+export async function findRegistered(
+  setting: Setting,
+  { scope: subject, draft, normalize }: Submission
+): Promise<Version | undefined> {
+  const { state, comparer } = setting
+  if (!isSubject(subject)) throw errors.invalidSubject(subject)
+  checkMode(state, { ...draft, subject })
+  const sent = proposalOf(setting, subject, draft)
+  const parsed = await comparer.parse(state, sent, { normalize, isLookup: true })
+  return comparer.findSame(state, parsed, possibleMatches(state, sent))
+}
+
+export async function register(setting: Setting, submission: Submission): Promise<Decision<Version>> {
+  const { state, comparer } = setting
+  const known = await findRegistered(setting, submission)
+  if (known !== undefined) return { entries: [], answer: known }
+  const sent = proposalOf(setting, submission.scope, submission.draft)
+  const parsed = await comparer.parse(state, { ...sent, ...contractFor(state, sent) }, submission)
+  const { proposal } = parsed
+  if (proposal.id === undefined) {
+    const verdict = await comparer.judge(state, proposal, comparedVersions(state, proposal))
+    if (!verdict.compatible) throw errors.incompatible(proposal.subject, verdict.messages)
+  }
+  return addVersion(state, proposal, await comparer.findSame(state, parsed, possibleTwins(state, proposal)))
+}
+
+export async function lookUp(
+  setting: Setting,
+  submission: Submission & { readonly deleted: boolean }
+): Promise<Version> {
+  const { state, comparer, caller } = setting
+  const { draft, normalize, deleted } = submission
+  const named = unaliased(state, submission.scope)
+  requireRight(caller, 'read', named)
+  for (const subject of namesakes(state, named)) {
+    if (!state.versionsOf(subject).some((version) => deleted || isLive(version))) continue
+    const sent = proposalOf(setting, subject, draft)
+    const parsed = await comparer.parse(state, sent, { normalize, isLookup: true })
+    const found = await comparer.findSame(state, parsed, possibleMatches(state, sent, { deleted, isLookup: true }))
+    if (found !== undefined) return found
+  }
+  existingVersions(state, named, { deleted })
+  throw errors.noSchema()
+}
+
+/** Compares with one version, or with those that registering would. */
+export async function tryOut(
+  setting: Setting,
+  submission: Submission,
+  name: VersionName | undefined
+): Promise<Verdict> {
+  const { state, comparer, caller } = setting
+  const subject = unaliased(state, submission.scope)
+  requireRight(caller, 'read', subject)
+  const live = state.versionsOf(subject).filter(isLive)
+  const among = name === 'latest' ? live.slice(-1) : live.filter(({ version }) => version === (name ?? version))
+  if (typeof name === 'number' && among.length === 0) throw errors.noVersion(name)
+  const sent = proposalOf(setting, subject, submission.draft)
+  const { proposal } = await comparer.parse(state, { ...sent, ...contractFor(state, sent) }, submission)
+  return comparer.judge(state, proposal, comparedVersions(state, proposal, among))
+}
+
+function proposalOf({ state, caller }: Setting, subject: string, draft: Draft): Proposal {
+  const proposal = withSchema(state, { ...draft, subject })
+  requireReferences(caller, state, proposal)
+  return proposal
+}

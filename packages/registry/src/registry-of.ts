@@ -1,0 +1,21 @@
+import type { HttpNode, Part } from '@gregor/http'
+import { SchemaThread } from '@gregor/schemas'
+import { Registry } from './registry.ts'
+import { BrokerLog } from './store/broker-log.ts'
+
+/** Of `gregor.memory.max.bytes`. */
+const memoryShare = 1 / 4
+
+const registryPart: Part<Registry> = {
+  open(node) {
+    const { nodeId, clock, scheduler, stopping, logger } = node
+    const bytesMax = node.config.values['gregor.memory.max.bytes'] * memoryShare
+    return new Registry(
+      { nodeId, clock, scheduler, stopping, logger, bytesMax, log: new BrokerLog(node) },
+      new SchemaThread()
+    )
+  },
+  close: ({ formats }) => formats.close()
+}
+
+export const registryOf = (node: HttpNode): Registry => node.part(registryPart)

@@ -1,0 +1,156 @@
+import { type Caller, HttpError } from '@gregor/http'
+import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
+import { mayRead, mayReadVersion, requireRight, requireVersion } from './access.ts'
+import { Comparer } from './comparer.ts'
+import { configInForce, existingVersion, existingVersions, unaliased, versionsTagged } from './core/queries.ts'
+import { sourceOf } from './core/references.ts'
+import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
+import type { RegistryState } from './core/state.ts'
+import { contextOf, qualified } from './core/subject.ts'
+import { findRegistered, lookUp, type Submission, tryOut } from './proposals.ts'
+import { Store, type StorePorts } from './store/store.ts'
+
+/** A version with the texts of its references. */
+export type ResolvedSchema = Version & { readonly source: SchemaSource }
+
+/** The body of a request to register a schema. */
+export interface NewSchema {
+  readonly schema?: string | undefined
+  readonly schemaType?: SchemaType | undefined
+  readonly references?: readonly Reference[] | undefined
+}
+
+export interface SubjectOverview extends Pick<Version, 'subject' | 'schemaType' | 'id' | 'version' | 'deleted'> {
+  /** How many there are. */
+  readonly versions: number
+  readonly level: CompatibilityLevel
+}
+
+/** The schema registry of one broker. Each method checks the rights of its caller, and fails with an HttpError. */
+export class Registry {
+  readonly formats: SchemaService
+  readonly comparer: Comparer
+  readonly store: Store
+
+  constructor(ports: StorePorts, formats: SchemaService) {
+    this.formats = formats
+    this.comparer = new Comparer(formats)
+    this.store = new Store(ports, this.comparer)
+  }
+
+  /** The schema that a record names. `subject` tells the context of an id. */
+  async schemaOf(caller: Caller, tag: SchemaTag, subject?: string): Promise<ResolvedSchema | undefined> {
+    const [use] = await this.usesOf(caller, tag, subject)
+    if (use === undefined) return undefined
+    const content = 'id' in tag ? this.store.reader.state.ownerOfId(use) : use
+    return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
+  }
+
+  /** The versions with an id or a GUID that the caller may read. Those of `subject` are first. */
+  async usesOf(caller: Caller, tag: SchemaTag, subject = ''): Promise<Version[]> {
+    const uses = await this.store.find((state, isCurrent) => {
+      const hint = unaliased(state, qualified(subject))
+      const all = versionsTagged(state, tag, hint)
+      if (all.length === 0) return undefined
+      // The context that was asked for may have got this id meanwhile, for another schema.
+      if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
+      const readable = all.filter((version) => mayReadVersion(caller, state, version))
+      // The message names no subject, or counting through the ids would list them all.
+      if (readable.length === 0)
+        throw new HttpError(403, `${caller.principal} lacks the right Describe on a topic that has this schema.`, {
+          code: 40301
+        })
+      return readable.sort((a, b) => Number(b.subject === hint) - Number(a.subject === hint))
+    })
+    return uses ?? []
+  }
+
+  async version(caller: Caller, subject: string, name: VersionName, { deleted = false } = {}): Promise<ResolvedSchema> {
+    const search = (state: RegistryState): ResolvedSchema => {
+      const place = { subject: unaliased(state, qualified(subject)), version: name === 'latest' ? -1 : name }
+      requireVersion(caller, state, place)
+      return this.#resolved(existingVersion(state, place.subject, name, { deleted }))
+    }
+    return name === 'latest' ? search(await this.store.current()) : this.store.find(search)
+  }
+
+  async register(
+    caller: Caller,
+    subject: string,
+    schema: NewSchema,
+    { normalize = false } = {}
+  ): Promise<ResolvedSchema> {
+    const sent = submissionOf(subject, schema, normalize)
+    const submission = (): Submission => ({ ...sent, scope: unaliased(this.store.reader.state, sent.scope) })
+    const known = await this.store.find((state) => {
+      requireRight(caller, 'register', submission().scope)
+      return findRegistered({ state, caller, comparer: this.comparer }, submission())
+    })
+    return this.#resolved(known ?? (await this.store.change(caller, 'RegisterSchema', submission())))
+  }
+
+  async lookUp(
+    caller: Caller,
+    subject: string,
+    schema: NewSchema,
+    { normalize = false, deleted = false } = {}
+  ): Promise<ResolvedSchema> {
+    const submission = { ...submissionOf(subject, schema, normalize), deleted }
+    return this.#resolved(
+      await this.store.find((state) => lookUp({ state, caller, comparer: this.comparer }, submission))
+    )
+  }
+
+  /** Whether a schema is compatible with one version, or could be registered. */
+  async check(
+    caller: Caller,
+    subject: string,
+    schema: NewSchema,
+    options: { readonly normalize: boolean; readonly version: VersionName | undefined }
+  ): Promise<Verdict> {
+    const setting = { state: await this.store.current(), caller, comparer: this.comparer }
+    return tryOut(setting, submissionOf(subject, schema, options.normalize), options.version)
+  }
+
+  async subjects(caller: Caller): Promise<string[]> {
+    const state = await this.store.current()
+    return state.subjects().filter((subject) => state.versionsOf(subject).some(isLive) && mayRead(caller, subject))
+  }
+
+  /** Each subject with its latest version, including those that are soft-deleted. */
+  async overview(caller: Caller): Promise<SubjectOverview[]> {
+    const state = await this.store.current()
+    const subjects = state.subjects().filter((subject) => mayRead(caller, subject))
+    return subjects.map((subject) => {
+      const { schemaType, id, version, deleted } = existingVersion(state, subject, 'latest', { deleted: true })
+      const versions = existingVersions(state, subject, { deleted }).length
+      return {
+        subject,
+        schemaType,
+        id,
+        version,
+        versions,
+        deleted,
+        level: configInForce(state, subject).compatibilityLevel
+      }
+    })
+  }
+
+  /** The source is made on demand: most answers need none, and a copied topic may lack what a schema refers to. */
+  #resolved(version: Version): ResolvedSchema {
+    const { state } = this.store.reader
+    let source: SchemaSource | undefined
+    return {
+      ...version,
+      get source() {
+        return (source ??= sourceOf(state, version))
+      }
+    }
+  }
+}
+
+const submissionOf = (subject: string, schema: NewSchema, normalize: boolean): Submission => ({
+  scope: qualified(subject),
+  draft: readDraft({ ...schema }),
+  normalize
+})

@@ -1,0 +1,31 @@
+import type { SchemaFormat } from '@gregor/schemas'
+import { valueOf } from '../comparer.ts'
+import type { Fields } from '../core/fields.ts'
+import { contentFields, type Version } from '../core/schema.ts'
+import type { ResolvedSchema } from '../registry.ts'
+import type { Call } from './call.ts'
+
+/** The text of a schema in the `format` that the client asks for. */
+export async function schemaText(call: Call, schema: ResolvedSchema): Promise<string> {
+  const format = formatFor(schema, call.text('format').toLowerCase())
+  return format === undefined ? schema.schema : valueOf(await call.registry.formats.format(schema.source, format))
+}
+
+function formatFor({ schemaType }: Version, asked: string): SchemaFormat | undefined {
+  if (schemaType === 'PROTOBUF' && asked === 'serialized') return asked
+  return schemaType === 'AVRO' && asked === 'resolved' ? asked : undefined
+}
+
+export function schemaFields(call: Call, found: Version): Fields {
+  if (!call.takesAllFields) return contentFields(found)
+  const { subject, version, guid, schemaType, timestamp: ts, deleted } = found
+  return { subject, version, guid, ...contentFields(found), schemaType, ts, deleted }
+}
+
+export function versionFields(call: Call, found: Version): Fields {
+  return { subject: found.subject, version: found.version, id: found.id, ...schemaFields(call, found) }
+}
+
+export async function versionAnswer(call: Call, found: ResolvedSchema): Promise<Fields> {
+  return { ...versionFields(call, found), schema: await schemaText(call, found) }
+}

@@ -1,0 +1,42 @@
+import { type Answer, content, errorBody, HttpError, type HttpRequest, noContent, type Route } from '@gregor/http'
+import { Call } from './call.ts'
+import { answerType, preferredType } from './media-types.ts'
+
+export interface Endpoint extends Omit<Route, 'handle'> {
+  /** Gives the value to send as JSON. A string or a stream is sent as it is, and null is no content. */
+  readonly answer: (call: Call) => unknown
+}
+
+/** Rights, as the reference page names them. */
+export const needs = {
+  nothing: 'none',
+  list: "Describe on each subject's topic",
+  read: "Describe on the subject's topic",
+  register: "Write on the subject's topic",
+  delete: "Delete on the subject's topic",
+  configure: "AlterConfigs on the subject's topic",
+  administer: 'AlterConfigs on the cluster'
+}
+
+/** `contextOf` gives the context that the path names. */
+export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
+  const handle = async (request: HttpRequest): Promise<Answer> => {
+    const type = answerType(request.headers['accept'])
+    try {
+      if (type === undefined) throw new HttpError(406, 'HTTP 406 Not Acceptable')
+      return answerOf(type, await answer(new Call(request, contextOf?.(request))))
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error
+      return content(type ?? preferredType, JSON.stringify(errorBody(error)), error)
+    }
+  }
+  return { ...route, handle }
+}
+
+function answerOf(type: string, value: unknown): Answer {
+  if (value === null) return noContent
+  return content(
+    type,
+    typeof value === 'string' || typeof value === 'function' ? (value as Answer['body']) : JSON.stringify(value)
+  )
+}

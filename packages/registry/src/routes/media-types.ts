@@ -1,0 +1,65 @@
+import { HttpError, type HttpRequest } from '@gregor/http'
+import { parseJson } from '@gregor/schemas'
+import { errors } from '../core/errors.ts'
+import { type Fields, isFields } from '../core/fields.ts'
+
+export const preferredType = 'application/vnd.schemaregistry.v1+json'
+const answerTypes = [preferredType, 'application/vnd.schemaregistry+json', 'application/json']
+const bodyTypes = new Set([...answerTypes, 'application/octet-stream', ''])
+
+/** Room for the largest schema with its quotes escaped. */
+export const bodyBytesMax = 3 * 1024 * 1024
+const depthMax = 100
+
+/** The type that the client likes best. Undefined if it accepts none of ours. */
+export function answerType(accept = ''): string | undefined {
+  if (accept.trim() === '') return preferredType
+  const ranges = accept
+    .toLowerCase()
+    .split(',')
+    .map((range) => ({
+      name: range.split(';')[0]!.trim(),
+      weight: Number(/;\s*q=([\d.]+)/.exec(range)?.[1] ?? 1)
+    }))
+  const weightOf = (type: string): number => {
+    const range =
+      ranges.find(({ name }) => name === type) ??
+      ranges.find(({ name }) => name === 'application/*' || name.startsWith('*'))
+    return range?.weight ?? 0
+  }
+  return answerTypes.filter((type) => weightOf(type) > 0).sort((a, b) => weightOf(b) - weightOf(a))[0]
+}
+
+export async function readBody(request: HttpRequest): Promise<Fields> {
+  if (!bodyTypes.has(request.contentType)) {
+    // A form is what `curl -d` sends by default, so a person reads that message.
+    const advice = request.contentType.endsWith('form-urlencoded')
+      ? ". Add the header 'Content-Type: application/json'."
+      : ''
+    throw new HttpError(415, `HTTP 415 Unsupported Media Type${advice}`)
+  }
+  const charset = /;\s*charset="?([\w-]+)/i.exec(request.headers['content-type'] ?? '')?.[1] ?? 'utf-8'
+  const parsing = /^utf-?8$/i.test(charset) ? request.json(bodyBytesMax) : parseIn(charset, request)
+  const body = await parsing.catch((error: unknown) => {
+    throw error instanceof HttpError && error.status === 413
+      ? errors.tooLarge('The request is too large. A schema can have up to 1 MiB.')
+      : error
+  })
+  if (!isFields(body)) throw errors.malformed('The body must be a JSON object.')
+  return body
+}
+
+async function parseIn(charset: string, request: HttpRequest): Promise<unknown> {
+  const text = decode(await request.body(bodyBytesMax), charset)
+  const parsed = parseJson(text, depthMax)
+  if (!parsed.ok) throw new HttpError(400, `The body is not JSON: ${parsed.error}`)
+  return JSON.parse(text)
+}
+
+function decode(bytes: Buffer, charset: string): string {
+  try {
+    return new TextDecoder(charset).decode(bytes)
+  } catch {
+    throw new HttpError(415, `The charset ${charset} is unknown. Send UTF-8.`)
+  }
+}

@@ -1,0 +1,77 @@
+import { HttpError, json, type Route } from '@gregor/http'
+import type { Change } from '../changes.ts'
+import { contextNamed, scopeOfContext } from '../core/subject.ts'
+import { registryOf } from '../registry-of.ts'
+import { changesPath, MISDIRECTED } from '../store/forwarding.ts'
+import { Unavailable } from '../store/schemas-log.ts'
+import { type Endpoint, needs } from './endpoint.ts'
+import { bodyBytesMax } from './media-types.ts'
+
+/** What concerns the registry as a whole. */
+export const serviceEndpoints: readonly Endpoint[] = [
+  {
+    method: 'GET',
+    path: '/contexts',
+    doc: 'Lists the contexts.',
+    right: needs.nothing,
+    answer: async (call) => call.page((await call.state()).contexts())
+  },
+  {
+    method: 'DELETE',
+    path: '/contexts/{name}',
+    doc: 'Deletes an empty context.',
+    right: needs.administer,
+    answer: (call) =>
+      call.change('DeleteSchemaContext', { scope: scopeOfContext(contextNamed(call.request.param('name'))) })
+  },
+  {
+    method: 'GET',
+    path: '/associations/resources/{namespace}/{name}',
+    doc: 'Gives an empty list, so that serializers name subjects after the topic.',
+    right: needs.nothing,
+    answer: () => []
+  },
+  {
+    method: 'GET',
+    path: '/v1/metadata/id',
+    doc: 'Gives the id of the cluster.',
+    right: needs.nothing,
+    answer: ({ request }) => {
+      const clusters = {
+        'kafka-cluster': request.node.metadata.image.clusterId,
+        'schema-registry-cluster': 'schema-registry'
+      }
+      return { scope: { path: [], clusters }, id: '' }
+    }
+  },
+  {
+    method: 'GET',
+    path: '/v1/metadata/version',
+    doc: 'Gives the version of Gregor.',
+    right: needs.nothing,
+    answer: ({ request }) => ({ version: request.node.version, commitId: '' })
+  },
+  {
+    method: 'GET',
+    path: '/master_available',
+    doc: 'Tells whether the broker that decides changes can be reached.',
+    right: needs.nothing,
+    answer: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
+  }
+]
+
+export const changesRoute: Route = {
+  method: 'POST',
+  path: changesPath,
+  doc: 'Takes a change of the schema registry from another broker.',
+  right: 'that of the change',
+  access: 'brokers',
+  handle: async (request) => {
+    const change = (await request.json(2 * bodyBytesMax)) as Change
+    try {
+      return json(await registryOf(request.node).store.lead(request.caller, change))
+    } catch (error) {
+      throw error instanceof Unavailable ? new HttpError(MISDIRECTED, error.message) : error
+    }
+  }
+}

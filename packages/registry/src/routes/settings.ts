@@ -1,0 +1,80 @@
+import type { Method } from '@gregor/http'
+import { requireRight } from '../access.ts'
+import { readConfig, readMode } from '../core/config.ts'
+import { errors } from '../core/errors.ts'
+import type { Fields } from '../core/fields.ts'
+import { configInForce, modeInForce, ownConfig, ownMode } from '../core/queries.ts'
+import { globalScope } from '../core/subject.ts'
+import type { Call } from './call.ts'
+import { type Endpoint, needs } from './endpoint.ts'
+
+interface Row {
+  readonly method: Method
+  readonly path: string
+  readonly does: string
+  /** For a subject. */
+  readonly right: string
+  readonly answer: (call: Call, scope: string) => Promise<Fields>
+}
+
+const rows: readonly Row[] = [
+  { method: 'GET', path: '/config', does: 'Gives the config', right: needs.read, answer: getConfig },
+  { method: 'PUT', path: '/config', does: 'Changes the config', right: needs.configure, answer: putConfig },
+  { method: 'DELETE', path: '/config', does: 'Resets the config', right: needs.configure, answer: deleteConfig },
+  { method: 'GET', path: '/mode', does: 'Gives the mode', right: needs.read, answer: getMode },
+  { method: 'PUT', path: '/mode', does: 'Sets the mode', right: needs.administer, answer: putMode },
+  { method: 'DELETE', path: '/mode', does: 'Resets the mode', right: needs.administer, answer: deleteMode }
+]
+
+export const settingEndpoints = rows.flatMap(({ method, path, does, right, answer }): Endpoint[] => [
+  {
+    method,
+    path,
+    doc: `${does} of the registry.`,
+    right: method === 'GET' ? needs.nothing : needs.administer,
+    answer: (call) => answer(call, call.inContext(globalScope))
+  },
+  {
+    method,
+    path: `${path}/{subject}`,
+    doc: `${does} of a subject.`,
+    right,
+    answer: (call) => answer(call, call.subject)
+  }
+])
+
+async function getConfig(call: Call, scope: string): Promise<Fields> {
+  requireRight(call.caller, 'read', scope)
+  const config = (call.flag('defaultToGlobal') ? configInForce : ownConfig)(await call.state(), scope)
+  if (config === undefined) throw errors.noConfig(scope)
+  return config
+}
+
+async function putConfig(call: Call, scope: string): Promise<Fields> {
+  const config = readConfig(await call.body())
+  if (Object.keys(config).length === 0) throw errors.invalidLevel()
+  await call.change('SetSchemaConfig', { scope, config })
+  const { compatibilityLevel: compatibility, ...others } = config
+  return { compatibility, ...others }
+}
+
+function deleteConfig(call: Call, scope: string): Promise<Fields> {
+  return call.change('DeleteSchemaConfig', { scope })
+}
+
+async function getMode(call: Call, scope: string): Promise<Fields> {
+  requireRight(call.caller, 'read', scope)
+  const mode = (call.flag('defaultToGlobal') ? modeInForce : ownMode)(await call.state(), scope)
+  if (mode === undefined) throw errors.noMode(scope)
+  return { mode }
+}
+
+async function putMode(call: Call, scope: string): Promise<Fields> {
+  const mode = readMode(await call.body())
+  await call.change('SetSchemaMode', { scope, mode, force: call.flag('force') })
+  return { mode }
+}
+
+async function deleteMode(call: Call, scope: string): Promise<Fields> {
+  return { mode: await call.change('DeleteSchemaMode', { scope, recursive: call.flag('recursive') }) }
+}

@@ -1,0 +1,138 @@
+import { propertiesOf } from '../core/contract.ts'
+import { errors } from '../core/errors.ts'
+import type { Fields } from '../core/fields.ts'
+import { existingVersions, unaliased } from '../core/queries.ts'
+import { idsOf } from '../core/references.ts'
+import { isLive } from '../core/schema.ts'
+import type { ResolvedSchema } from '../registry.ts'
+import { schemaText, versionAnswer } from './answers.ts'
+import type { Call } from './call.ts'
+import { type Endpoint, needs } from './endpoint.ts'
+
+export const subjectEndpoints: readonly Endpoint[] = [
+  {
+    method: 'GET',
+    path: '/subjects',
+    doc: 'Lists the subjects. Takes `subjectPrefix`, `deleted` and `deletedOnly`.',
+    right: needs.list,
+    answer: listSubjects
+  },
+  {
+    method: 'POST',
+    path: '/subjects/{subject}',
+    doc: 'Finds the version that has a schema. Takes `normalize`, `deleted` and `format`.',
+    right: needs.read,
+    isReadOnly: true,
+    answer: lookUp
+  },
+  {
+    method: 'DELETE',
+    path: '/subjects/{subject}',
+    doc: 'Soft-deletes all versions of a subject. After that, `permanent=true` removes them.',
+    right: needs.delete,
+    answer: async (call) => call.change('DeleteSubject', await deletion(call))
+  },
+  {
+    method: 'GET',
+    path: '/subjects/{subject}/metadata',
+    doc: 'Gives the latest version whose metadata has each `key` with its `value`.',
+    right: needs.read,
+    answer: latestWithMetadata
+  },
+  {
+    method: 'GET',
+    path: '/subjects/{subject}/versions',
+    doc: 'Lists the versions of a subject. Takes `deleted` and `deletedOnly`.',
+    right: needs.read,
+    answer: listVersions
+  },
+  {
+    method: 'POST',
+    path: '/subjects/{subject}/versions',
+    doc: 'Registers a schema and gives its id. Takes `normalize`.',
+    right: needs.register,
+    answer: register
+  },
+  {
+    method: 'GET',
+    path: '/subjects/{subject}/versions/{version}',
+    doc: 'Gives a version, which may be `latest`. Takes `deleted` and `format`.',
+    right: needs.read,
+    answer: async (call) => versionAnswer(call, await namedVersion(call))
+  },
+  {
+    method: 'DELETE',
+    path: '/subjects/{subject}/versions/{version}',
+    doc: 'Soft-deletes a version. After that, `permanent=true` removes it.',
+    right: needs.delete,
+    answer: async (call) => call.change('DeleteSchemaVersion', { version: call.version, ...(await deletion(call)) })
+  },
+  {
+    method: 'GET',
+    path: '/subjects/{subject}/versions/{version}/schema',
+    doc: 'Gives only the text of a version.',
+    right: needs.read,
+    answer: async (call) => schemaText(call, await namedVersion(call))
+  },
+  {
+    method: 'GET',
+    path: '/subjects/{subject}/versions/{version}/referencedby',
+    doc: 'Lists the ids of the schemas that refer to a version.',
+    right: needs.read,
+    answer: listReferrers
+  }
+]
+
+const namedVersion = (call: Call, deleted = call.flag('deleted')): Promise<ResolvedSchema> =>
+  call.registry.version(call.caller, call.subject, call.version, { deleted })
+
+const deletion = async (call: Call) => ({
+  scope: unaliased(await call.state(), call.subject),
+  permanent: call.flag('permanent')
+})
+
+async function listSubjects(call: Call): Promise<string[]> {
+  const state = await call.state()
+  const isListed = (subject: string): boolean => {
+    const hasLive = state.versionsOf(subject).some(isLive)
+    return call.flag('deletedOnly') ? !hasLive : hasLive || call.flag('deleted')
+  }
+  return call.page(call.listedSubjects(state).filter(isListed))
+}
+
+async function listVersions(call: Call): Promise<number[]> {
+  const state = await call.state()
+  const deleted = call.flag('deleted') || call.flag('deletedOnly')
+  const versions = call.listed(existingVersions(state, call.readableSubject(state), { deleted }))
+  return call.page(versions).map(({ version }) => version)
+}
+
+async function listReferrers(call: Call): Promise<number[]> {
+  const version = await namedVersion(call, true)
+  return call.page(idsOf(call.listed((await call.state()).referrersOf(version))))
+}
+
+async function register(call: Call): Promise<Fields> {
+  const found = await call.registry.register(call.caller, call.subject, await call.body(), {
+    normalize: call.flag('normalize')
+  })
+  // A serializer must learn of rules that the schema has inherited, since it has to run them.
+  const isWhole = call.takesAllFields || (found.metadata ?? found.ruleSet) !== undefined
+  return isWhole ? { ...(await versionAnswer(call, found)), subject: undefined } : { id: found.id }
+}
+
+async function lookUp(call: Call): Promise<Fields> {
+  const options = { normalize: call.flag('normalize'), deleted: call.flag('deleted') }
+  return versionAnswer(call, await call.registry.lookUp(call.caller, call.subject, await call.body(), options))
+}
+
+async function latestWithMetadata(call: Call): Promise<Fields> {
+  const state = await call.state()
+  const deleted = call.flag('deleted')
+  const [keys, values] = [call.request.query.getAll('key'), call.request.query.getAll('value')]
+  const found = existingVersions(state, call.readableSubject(state), { deleted }).findLast((version) =>
+    keys.every((key, index) => propertiesOf(version)[key] === (values[index] ?? ''))
+  )
+  if (found === undefined) throw errors.noSchema()
+  return versionAnswer(call, await call.registry.version(call.caller, call.subject, found.version, { deleted }))
+}

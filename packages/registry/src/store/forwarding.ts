@@ -1,0 +1,35 @@
+import { asError } from '@gregor/base'
+import { type Caller, HttpError } from '@gregor/http'
+import type { AnswerOf, Change, ChangeName } from '../changes.ts'
+import { errors, registryError } from '../core/errors.ts'
+import { schemasTopic, Unavailable } from './schemas-log.ts'
+
+/** Where the leader of `_schemas` takes changes from other brokers. */
+export const changesPath = '/schemas/changes'
+
+/** The status by which a broker says that it has changed nothing, and that the sender should look for the leader again. */
+export const MISDIRECTED = 421
+
+export async function forward<Name extends ChangeName>(
+  caller: Caller,
+  leader: number,
+  change: Change<Name>
+): Promise<AnswerOf<Name>> {
+  const headers = { 'content-type': 'application/json' }
+  const { status, body } = await caller
+    .askBroker(leader, { method: 'POST', url: changesPath, headers, body: JSON.stringify(change) })
+    .catch((error: unknown) => {
+      const problem = asError(error).message
+      throw errors.forwarding(
+        `Broker ${leader} leads ${schemasTopic}, and may or may not have made the change: ${problem}`
+      )
+    })
+  const answer: unknown = JSON.parse(body.toString())
+  if (status === 200) return answer as AnswerOf<Name>
+  const { error_code: code, message } = answer as { readonly error_code: number; readonly message: string }
+  throw status === MISDIRECTED || status === 503 ? new Unavailable(message) : registryError(code, message)
+}
+
+/** Whether a change that failed in this way may have been made. */
+export const isInDoubt = (error: unknown): error is HttpError =>
+  error instanceof HttpError && [50002, 50003].includes(error.code)

@@ -1,0 +1,37 @@
+import type { Clock, Scheduler } from '@gregor/base'
+import { HttpError, pause } from '@gregor/http'
+import { errors } from '../core/errors.ts'
+import { schemasTopic, Unavailable } from './schemas-log.ts'
+
+export interface Time {
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly stopping: AbortSignal
+}
+
+/** Long enough for an election. */
+const patienceMs = 15_000
+const againMs = 100
+
+/** Lets producers and heartbeats have their turn. */
+export const nextTurn = ({ scheduler }: Pick<Time, 'scheduler'>): Promise<void> =>
+  new Promise((resolve) => scheduler.defer(resolve))
+
+/** Repeats `attempt` while the leader is unavailable, so that clients need not notice a failover. */
+export async function patiently<Value>(time: Time, attempt: () => Promise<Value>): Promise<Value> {
+  const deadlineMs = time.clock.monotonicMs() + patienceMs
+  for (;;) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!(error instanceof Unavailable)) throw error
+      if (time.stopping.aborted || time.clock.monotonicMs() > deadlineMs) {
+        if (error.cause instanceof HttpError) throw error.cause
+        throw errors.noLeader(
+          `Topic ${schemasTopic} is not available: ${error.message}. Try again, or run \`gregor doctor\`.`
+        )
+      }
+    }
+    await pause(time.scheduler, againMs)
+  }
+}

@@ -1,0 +1,113 @@
+import { asError, Gate, type Logger } from '@gregor/base'
+import { pause } from '@gregor/http'
+import { RegistryState } from '../core/state.ts'
+import { nextTurn, type Time } from './patience.ts'
+import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
+
+export interface ReaderPorts extends Time {
+  readonly log: SchemasLog
+  readonly logger: Logger
+}
+
+/** The state that the records before `next` make. */
+interface Copy {
+  readonly topicId: string | undefined
+  readonly state: RegistryState
+  next: number
+  skipped: number
+}
+
+const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistryState(), next: 0, skipped: 0 })
+
+const tailWaitMs = 2000
+const tailAgainMs = 250
+/** A copy that was out of touch for longer is read anew, because compaction may have removed tombstones that it has not seen. */
+const outOfTouchMs = 600_000
+const recordsPerTurn = 100
+const warningsMax = 20
+
+/** This broker's copy of the registry. Nothing is read before its first use. */
+export class StoreReader {
+  readonly #ports: ReaderPorts
+  readonly #oneAtATime = new Gate(1)
+  #copy = emptyCopy()
+  #caughtUpMs = 0
+  #waiting: Promise<Term | undefined> | undefined
+  #isTailing = false
+
+  constructor(ports: ReaderPorts) {
+    this.#ports = ports
+  }
+
+  /** It may lack the newest changes. */
+  get state(): RegistryState {
+    return this.#copy.state
+  }
+
+  get position(): number {
+    return this.#copy.next
+  }
+
+  /** Reads all that was acknowledged before this call. Callers share a round, but never one that has begun. */
+  catchUp(): Promise<Term | undefined> {
+    this.#waiting ??= this.#oneAtATime.run(() => {
+      this.#waiting = undefined
+      return this.#round()
+    })
+    return this.#waiting
+  }
+
+  /** Keeps the copy current, for those who cannot wait for the leader: checks of records, and requests during an election. */
+  async #tail(): Promise<void> {
+    this.#isTailing = true
+    const { log, logger, scheduler, stopping } = this.#ports
+    while (!stopping.aborted) {
+      try {
+        const term = await this.catchUp()
+        if (term === undefined) break
+        await log.read(term, this.position, tailWaitMs)
+      } catch (error) {
+        logger.debug({}, `${schemasTopic} cannot be read: ${asError(error).message}`)
+        await pause(scheduler, tailAgainMs, stopping)
+      }
+    }
+    this.#isTailing = false
+  }
+
+  async #round(): Promise<Term | undefined> {
+    const { log, clock } = this.#ports
+    const term = await log.term()
+    if (term === undefined) {
+      this.#copy = emptyCopy()
+      return undefined
+    }
+    const end = await log.end(term)
+    const copy = this.#mayContinue(term, end) ? this.#copy : emptyCopy(term.topicId)
+    while (copy.next < end) await this.#readMore(term, copy)
+    this.#copy = copy
+    this.#caughtUpMs = clock.monotonicMs()
+    if (!this.#isTailing) void this.#tail()
+    return term
+  }
+
+  #mayContinue({ topicId }: Term, end: number): boolean {
+    if (topicId !== this.#copy.topicId || end < this.position) return false
+    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < outOfTouchMs
+  }
+
+  async #readMore(term: Term, copy: Copy): Promise<void> {
+    const { log, logger } = this.#ports
+    const { records, next } = await log.read(term, copy.next, 0)
+    if (next <= copy.next) throw new Unavailable(`its leader sent nothing at offset ${copy.next}`)
+    let count = 0
+    for (const record of records) {
+      const problem = copy.state.apply(record)
+      if (problem !== undefined && copy.skipped++ < warningsMax) {
+        logger.warn({ offset: record.offset }, `the schema registry skips a record of ${schemasTopic}. ${problem}`)
+      }
+      // Requests read the current copy meanwhile, and must not see half of a change.
+      if (copy !== this.#copy && count++ % recordsPerTurn === 0) await nextTurn(this.#ports)
+    }
+    copy.next = next
+  }
+}

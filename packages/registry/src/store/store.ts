@@ -1,0 +1,109 @@
+import type { Caller } from '@gregor/http'
+import { admit, type AnswerOf, audit, type Change, type ChangeName, changes } from '../changes.ts'
+import type { Comparer } from '../comparer.ts'
+import type { Decision } from '../core/decision.ts'
+import { errors } from '../core/errors.ts'
+import type { RegistryState } from '../core/state.ts'
+import { forward, isInDoubt } from './forwarding.ts'
+import { patiently } from './patience.ts'
+import { type ReaderPorts, StoreReader } from './reader.ts'
+import { Unavailable } from './schemas-log.ts'
+import { StoreWriter } from './writer.ts'
+
+export interface StorePorts extends ReaderPorts {
+  readonly nodeId: number
+  /** The registry takes nothing new once it needs more memory than this. */
+  readonly bytesMax: number
+}
+
+/** The registry as one store, whichever broker is asked: a read sees every change that was acknowledged before it. */
+export class Store {
+  readonly reader: StoreReader
+  readonly #ports: StorePorts
+  readonly #comparer: Comparer
+  readonly #writer: StoreWriter
+
+  constructor(ports: StorePorts, comparer: Comparer) {
+    this.#ports = ports
+    this.#comparer = comparer
+    this.reader = new StoreReader(ports)
+    this.#writer = new StoreWriter(ports, this.reader)
+  }
+
+  async current(): Promise<RegistryState> {
+    await patiently(this.#ports, () => this.reader.catchUp())
+    return this.reader.state
+  }
+
+  /** Whether the leader answers now, or none is needed yet. */
+  async isAvailable(): Promise<boolean> {
+    try {
+      await this.reader.catchUp()
+      return true
+    } catch (error) {
+      if (error instanceof Unavailable) return false
+      throw error
+    }
+  }
+
+  /**
+   * Looks for something that stays true, such as the schema of an id. Without a leader this broker's copy may answer, so that
+   * producers and consumers go on. Only a current copy can say that there is nothing.
+   */
+  async find<Value>(search: (state: RegistryState, isCurrent: boolean) => Value | Promise<Value>): Promise<Value> {
+    if (await this.isAvailable()) return search(this.reader.state, true)
+    const known = await Promise.resolve(this.reader.state)
+      .then((state) => search(state, false))
+      .catch(() => undefined)
+    return known ?? search(await this.current(), true)
+  }
+
+  /** Has the leader make a change. */
+  async change<Name extends ChangeName>(
+    caller: Caller,
+    name: Name,
+    input: Change<Name>['input']
+  ): Promise<AnswerOf<Name>> {
+    const change = { name, input }
+    admit(caller, change)
+    return patiently(this.#ports, () =>
+      this.#send(caller, change).catch((error: unknown) => {
+        throw changes[name].sets && isInDoubt(error) ? new Unavailable(error.message, { cause: error }) : error
+      })
+    )
+  }
+
+  /** Makes a change as the leader. */
+  async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<AnswerOf<Name>> {
+    admit(caller, change)
+    const { entries, answer } = await this.#writer.commit((state) => this.#decide(state, caller, change))
+    if (entries.length > 0) audit(caller, change, answer)
+    return answer
+  }
+
+  async #send<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<AnswerOf<Name>> {
+    const term = await this.reader.catchUp()
+    if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
+    if (term !== undefined) return forward(caller, term.leader, change)
+    // Only a change that has an effect creates the topic.
+    const { entries, answer } = await this.#decide(this.reader.state, caller, change)
+    if (entries.length === 0) return answer
+    await this.#ports.log.create()
+    throw new Unavailable('it is being created')
+  }
+
+  async #decide<Name extends ChangeName>(
+    state: RegistryState,
+    caller: Caller,
+    { name, input }: Change<Name>
+  ): Promise<Decision<AnswerOf<Name>>> {
+    const { decide, sets, action } = changes[name]
+    // Modes stay possible, or a full registry that is read-only could never be emptied.
+    if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {
+      throw errors.tooLarge(
+        'The schema registry is full. Delete schemas permanently, or raise gregor.memory.max.bytes.'
+      )
+    }
+    return decide({ state, caller, comparer: this.#comparer }, input)
+  }
+}

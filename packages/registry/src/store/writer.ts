@@ -1,0 +1,80 @@
+import { Gate } from '@gregor/base'
+import type { Decision } from '../core/decision.ts'
+import { idsToKeep } from '../core/deleting.ts'
+import { errors } from '../core/errors.ts'
+import { noopRecord, type StoreRecord } from '../core/records.ts'
+import type { RegistryState } from '../core/state.ts'
+import type { Time } from './patience.ts'
+import type { StoreReader } from './reader.ts'
+import { isSameTerm, type SchemasLog, type Term, Unavailable } from './schemas-log.ts'
+
+interface Ports extends Time {
+  readonly nodeId: number
+  readonly log: SchemasLog
+}
+
+/** A change that has waited longer is refused, since its client has probably given up. */
+const queuedMsMax = 15_000
+
+/**
+ * Decides changes at the leader of `_schemas`, one after the other. An id is never given twice, because each decision knows
+ * all records that can come before its own:
+ * - It is appended only in the term in which the topic was read. So a broker that was replaced meanwhile writes nothing.
+ * - A write that failed may still be committed. So after a failure, and in a new term, a harmless record goes first. When that
+ *   is committed, so is everything before it.
+ */
+export class StoreWriter {
+  readonly #ports: Ports
+  readonly #reader: StoreReader
+  readonly #oneAtATime = new Gate(1)
+  /** The last write, unless it is in doubt. */
+  #settled: { readonly term: Term; readonly end: number } | undefined
+
+  constructor(ports: Ports, reader: StoreReader) {
+    this.#ports = ports
+    this.#reader = reader
+  }
+
+  commit<Answer>(
+    decide: (state: RegistryState) => Decision<Answer> | Promise<Decision<Answer>>
+  ): Promise<Decision<Answer>> {
+    const { clock, log } = this.#ports
+    const deadlineMs = clock.monotonicMs() + queuedMsMax
+    return this.#oneAtATime.run(async () => {
+      while (clock.monotonicMs() < deadlineMs) {
+        const term = await this.#lead()
+        const { state, position } = this.#reader
+        const decision = await decide(state)
+        // A request that changes nothing leaves the topic of another registry alone.
+        if (decision.entries.length === 0) return decision
+        await log.claim()
+        if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])
+        else if (this.#reader.position === position) {
+          const entries = [...idsToKeep(state), ...decision.entries]
+          await this.#append(
+            term,
+            entries.flatMap((entry) => state.recordsOf(entry))
+          )
+          return decision
+        }
+      }
+      throw errors.timeout('The schema registry is busy with other changes, and has not made this one. Try again.')
+    })
+  }
+
+  async #lead(): Promise<Term> {
+    const { nodeId } = this.#ports
+    const term = await this.#reader.catchUp()
+    if (term?.leader !== nodeId) throw new Unavailable(`broker ${nodeId} does not lead it`)
+    const settled = this.#settled
+    if (settled !== undefined && isSameTerm(settled.term, term) && this.#reader.position < settled.end) {
+      throw new Unavailable('an open transaction hides its newest records')
+    }
+    return term
+  }
+
+  async #append(term: Term, records: readonly StoreRecord[]): Promise<void> {
+    this.#settled = undefined
+    this.#settled = { term, end: await this.#ports.log.append(term, records) }
+  }
+}

@@ -1,0 +1,49 @@
+import {
+  BATCH_HEADER_BYTES,
+  ErrorCode,
+  headerOf,
+  ProtocolError,
+  Reader,
+  recordCountOf,
+  type SkimmedRecord,
+  skimRecord
+} from '@gregor/protocol'
+import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from '@gregor/schemas'
+
+export type Field = 'key' | 'value'
+
+/** What the key or value of a record says about its schema. */
+export class Claim {
+  readonly tag: SchemaTag | undefined
+  readonly #data: Buffer
+  readonly #header: Buffer | undefined
+
+  constructor(data: Buffer, header: Buffer | undefined) {
+    this.tag = readSchemaTag(data, header)
+    this.#data = data
+    this.#header = header
+  }
+
+  /** Which message of a Protobuf schema it is, as in `1.0`. */
+  get messageIndexes(): string | undefined {
+    return readPayload('PROTOBUF', this.#data, this.#header)?.indexes?.join('.')
+  }
+}
+
+const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
+
+/** The records of an uncompressed batch. Throws a ProtocolError at one that is malformed. */
+export function* recordsIn(batch: Buffer): Generator<SkimmedRecord> {
+  const reader = new Reader(batch)
+  reader.position = BATCH_HEADER_BYTES
+  for (let left = recordCountOf(batch); left > 0; left--) yield skimRecord(reader)
+  if (reader.remaining > 0) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'bytes follow the last record')
+}
+
+/** Undefined where the field is null: a tombstone has no schema. */
+export function claimOf(batch: Buffer, record: SkimmedRecord, field: Field): Claim | undefined {
+  const start = field === 'key' ? record.keyStart : record.valueStart
+  const length = field === 'key' ? record.keyBytes : record.valueBytes
+  if (length === -1) return undefined
+  return new Claim(batch.subarray(start, start + length), headerOf(batch, record, headerNames[field]))
+}

@@ -1,0 +1,47 @@
+import type { SchemaTag } from '@gregor/schemas'
+import { unaliased } from '../core/queries.ts'
+import { defaultContext } from '../core/subject.ts'
+import type { Registry } from '../registry.ts'
+import type { Claim, Field } from './claims.ts'
+
+/** Says what is wrong with a claim to one schema, if anything. */
+export type Judge = (claim: Claim) => string | undefined
+
+export interface FieldRule {
+  readonly topic: string
+  readonly field: Field
+  /** The name of a Java class. */
+  readonly strategy: string
+}
+
+/** The judge for all keys or values that name the schema `tag`, by this broker's copy of the registry. */
+export async function judgeOf(
+  { store, comparer }: Registry,
+  rule: FieldRule,
+  tag: SchemaTag | undefined
+): Promise<Judge> {
+  const { topic, field, strategy } = rule
+  if (tag === undefined)
+    return () =>
+      `it has no schema id, which topic ${topic} demands; write it with a serializer that uses the schema registry`
+  const { state } = store.reader
+  const name = 'id' in tag ? `id ${tag.id}` : `GUID ${tag.guid}`
+  const versions = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)
+  const subjects = new Set(versions.map(({ subject }) => subject))
+  const problemWith = (subject: string): string | undefined =>
+    subjects.has(unaliased(state, subject)) ? undefined : `${name} is not registered for ${subject}`
+  if (strategy.endsWith('.TopicNameStrategy')) {
+    const problem = problemWith(`${topic}-${field}`)
+    return () => problem
+  }
+  const [schema] = versions
+  if (schema === undefined) return () => `${name} is not registered`
+  const facts = await comparer.factsOf(state, schema)
+  const prefix = strategy.endsWith('.TopicRecordNameStrategy') ? `${topic}-` : ''
+  return (claim) => {
+    const record =
+      schema.schemaType === 'PROTOBUF' ? facts?.messageNames.get(claim.messageIndexes ?? '') : facts?.recordName
+    if (record !== undefined) return problemWith(prefix + record)
+    return `${name} gives it no record name, which confluent.${field}.subject.name.strategy needs`
+  }
+}

@@ -1,0 +1,99 @@
+import { Gate, type Result, type Scheduler } from '@gregor/base'
+import {
+  attributesOf,
+  CompressionCodec,
+  compressionOf,
+  ErrorCode,
+  ProtocolError,
+  type RecordError,
+  type RecordsFault,
+  validateProduceBatch
+} from '@gregor/protocol'
+import type { Registry } from '../registry.ts'
+import { nextTurn } from '../store/patience.ts'
+import { claimOf, recordsIn } from './claims.ts'
+import { type FieldRule, type Judge, judgeOf } from './field-rule.ts'
+
+interface Ports {
+  readonly registry: Registry
+  readonly scheduler: Scheduler
+  /** Gives a batch without its compression. It works in a thread, and within the memory for requests. */
+  readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
+}
+
+const recordsPerTurn = 2000
+/** The search ends when it has found this many records at fault. */
+const namedMax = 1000
+/** Batches that are unpacked at a time. Each can be far larger than its request. */
+const unpackedMax = 2
+
+/** Checks that the records of a batch name schemas that are registered for their topic. It never looks at the payload. */
+export class RecordChecker {
+  readonly #ports: Ports
+  readonly #unpacked = new Gate(unpackedMax)
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+  }
+
+  /** Rejects when the registry cannot tell now. */
+  async check(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
+    const sound = validateProduceBatch(batch, { batchBytesMax: Infinity })
+    if (!sound.ok) return sound.error
+    const { reader } = this.#ports.registry.store
+    const { state, position } = reader
+    const fault = await this.#search(batch, rules)
+    if (fault?.recordErrors === undefined) return fault
+    // The producer may have registered its schema at another broker a moment ago.
+    await reader.catchUp()
+    return reader.state === state && reader.position === position ? fault : this.#search(batch, rules)
+  }
+
+  async #search(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
+    if (compressionOf(attributesOf(batch)) === CompressionCodec.NONE) return this.#searchPlain(batch, rules)
+    return this.#unpacked.run(async () => {
+      const plain = await this.#ports.unpack(batch)
+      return plain.ok ? this.#searchPlain(plain.value, rules) : plain.error
+    })
+  }
+
+  async #searchPlain(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
+    const found: RecordError[] = []
+    try {
+      for (const rule of rules) found.push(...(await this.#breaking(batch, rule)))
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error
+      return { code: ErrorCode.INVALID_RECORD, message: `The records of the batch cannot be read (${error.message}).` }
+    }
+    return found.length === 0 ? undefined : faultOf(found)
+  }
+
+  async #breaking(batch: Buffer, rule: FieldRule): Promise<RecordError[]> {
+    const judges = new Map<number | string | undefined, Judge>()
+    const found: RecordError[] = []
+    let count = 0
+    for (const record of recordsIn(batch)) {
+      const batchIndex = count++
+      if (count % recordsPerTurn === 0) await nextTurn(this.#ports)
+      const claim = claimOf(batch, record, rule.field)
+      if (claim === undefined) continue
+      const { tag } = claim
+      const name = tag && ('id' in tag ? tag.id : tag.guid)
+      if (!judges.has(name)) judges.set(name, await judgeOf(this.#ports.registry, rule, tag))
+      const problem = judges.get(name)!(claim)
+      if (problem !== undefined)
+        found.push({ batchIndex, message: `${rule.field} of record ${batchIndex}: ${problem}` })
+      if (found.length === namedMax) break
+    }
+    return found
+  }
+}
+
+/** Names each record once, even if both its key and its value are at fault. */
+function faultOf(found: readonly RecordError[]): RecordsFault {
+  const recordErrors = found
+    .toSorted((a, b) => a.batchIndex - b.batchIndex)
+    .filter(({ batchIndex }, at, sorted) => batchIndex !== sorted[at - 1]?.batchIndex)
+  const message = `${recordErrors[0]!.message}. Nothing of the batch was appended.`
+  return { code: ErrorCode.INVALID_RECORD, message, recordErrors }
+}
