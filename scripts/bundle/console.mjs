@@ -53,6 +53,7 @@ async function scripts() {
     cwd: root,
     input: { main: join(sources, 'main.tsx') },
     platform: 'browser',
+    transform: { define: { RUNBOOKS: JSON.stringify(runbooks()) } },
     plugins: [licenses('licenses.txt')],
     onLog: (level, log, handle) => handle(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log)
   })
@@ -67,6 +68,11 @@ async function scripts() {
   })
   await bundle.close()
   return output
+}
+
+function runbooks() {
+  const folder = join(root, 'docs/runbooks')
+  return readdirSync(folder).map((file) => [file.replace('.md', ''), readFileSync(join(folder, file), 'utf8')])
 }
 
 /** One sheet: that of uPlot, those of the frame in the order of their names, then those of the areas. */

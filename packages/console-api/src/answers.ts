@@ -1,3 +1,7 @@
 export type * from './access/answers.ts'
+export type * from './brokers/answers.ts'
 export type * from './groups/answers.ts'
+export type * from './moves/answers.ts'
+export type * from './overview/answers.ts'
+export type * from './quorum/answers.ts'
 export type * from './transactions/answers.ts'

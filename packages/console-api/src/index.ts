@@ -1,6 +1,23 @@
 import type { Route } from '@gregor/http'
 import { accessRoutes } from './access/index.ts'
+import { brokersRoutes } from './brokers/index.ts'
 import { groupsRoutes } from './groups/index.ts'
+import { movesRoutes } from './moves/index.ts'
+import { overviewRoutes } from './overview/index.ts'
+import { quorumRoutes } from './quorum/index.ts'
 import { transactionsRoutes } from './transactions/index.ts'
+import { vitalsRoutes } from './vitals/index.ts'
+import type { LocalNode } from './vitals/vitals.ts'
 
-export const consoleRoutes: readonly Route[] = [...groupsRoutes, ...transactionsRoutes, ...accessRoutes]
+export type * from './vitals/vitals.ts'
+
+export const consoleRoutes = (local: LocalNode): readonly Route[] => [
+  ...overviewRoutes(local),
+  ...vitalsRoutes(local),
+  ...brokersRoutes(local),
+  ...quorumRoutes(local),
+  ...movesRoutes,
+  ...groupsRoutes,
+  ...transactionsRoutes,
+  ...accessRoutes
+]

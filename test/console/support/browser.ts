@@ -2,10 +2,11 @@ import { afterAll, afterEach, beforeAll, expect } from '@jest/globals'
 import type { LocalCluster } from '@gregor/server'
 import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { launchChromium } from '../../../scripts/console/chromium.mjs'
+import { urlOf } from '../../support/http.ts'
 
 /** The address of a page at a broker: `consoleUrl(cluster, '/topics')`. */
-export function consoleUrl({ layout }: Pick<LocalCluster, 'layout'>, path = '/', broker = 1): string {
-  return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}/console/#${path}`
+export function consoleUrl(cluster: Pick<LocalCluster, 'layout'>, path = '/', broker = 1): string {
+  return `${urlOf(cluster, broker)}/console/#${path}`
 }
 
 /**

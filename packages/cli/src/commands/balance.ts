@@ -19,7 +19,7 @@ const linesMax = 20
 export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
   const { moves, notes, stuck } = report
   return [
-    headline(report, moving.length),
+    balanceHeadline(report, moving.length),
     ...listed(
       `${count(moving.length, 'partition')} ${moving.length === 1 ? 'moves' : 'move'} now:`,
       moving.map(moveText)
@@ -38,7 +38,7 @@ export function balanceText(report: BalanceReport, moving: readonly MoveProgress
   ].join('\n')
 }
 
-function headline({ state, reason, moves, stuck }: BalanceReport, moving: number): string {
+export function balanceHeadline({ state, reason, moves, stuck }: BalanceReport, moving: number): string {
   if (moving === 0 && moves.length === 0 && stuck.length === 0) return 'The cluster is balanced.'
   if (state === 'off') {
     return 'The balancer is off: only brokers that are drained or lost for long give replicas away. `gregor configs set broker default gregor.balance.enable=true` turns it on.'

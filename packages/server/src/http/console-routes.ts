@@ -1,5 +1,58 @@
-import { consoleRoutes } from '@gregor/console-api'
+import { consoleRoutes, type LocalNode, type Vitals } from '@gregor/console-api'
+import { controllerMetrics } from '@gregor/controller'
 import type { Route } from '@gregor/http'
+import { logMetrics } from '@gregor/log'
+import { replicationMetrics } from '@gregor/replication'
+import { tlsMetrics } from '@gregor/tls'
+import { processMetrics } from '../metrics/process-metrics.ts'
 import type { Wiring } from './wiring.ts'
 
-export const routes: (wiring: Wiring) => readonly Route[] = () => consoleRoutes
+export const routes = (wiring: Wiring): readonly Route[] => consoleRoutes(localNode(wiring))
+
+function localNode(wiring: Wiring): LocalNode {
+  return {
+    vitals: () => vitalsOf(wiring),
+    knowsController: () => wiring.running().controller.leaderId >= 0,
+    onsetOf: (partition) => wiring.recorder().onsets.partitions.get(partition),
+    fencedMs: (broker) => wiring.recorder().onsets.fencedMs.get(broker)
+  }
+}
+
+async function vitalsOf(wiring: Wiring): Promise<Vitals> {
+  const { nodeId, version, clock, config, memory } = wiring.http()
+  const { logs, controller, shortages } = wiring.running()
+  const recorder = wiring.recorder()
+  recorder.watch()
+  const { family } = recorder.metrics
+  const dirs = await logs.describeDirs()
+  return {
+    id: nodeId,
+    version,
+    startedMs: recorder.startedMs,
+    clockMs: clock.wallMs(),
+    isController: controller.isActive,
+    shortages,
+    dirs: dirs.map((dir) => ({
+      path: dir.path,
+      failure: dir.failure?.message ?? null,
+      freeBytes: dir.freeBytes ?? null,
+      totalBytes: dir.totalBytes ?? null,
+      logs: dir.logs.length,
+      logBytes: dir.logs.reduce((sum, log) => sum + log.sizeBytes, 0),
+      isShort: family(logMetrics.dirShort).value({ dir: dir.path }) === 1,
+      isCordoned: dir.isCordoned
+    })),
+    memory: {
+      residentBytes: family(processMetrics.memoryBytes).value({ kind: 'resident' }) ?? 0,
+      budgetBytes: config.values['gregor.memory.max.bytes'],
+      limitBytes: family(processMetrics.memoryLimit).value() ?? 0,
+      requests: { usedBytes: memory.requests.usedBytes, bytesMax: memory.requests.bytesMax },
+      answers: { usedBytes: memory.answers.usedBytes, bytesMax: memory.answers.bytesMax }
+    },
+    failedLogs: family(logMetrics.failedLogs).value() ?? 0,
+    commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
+    certificateDays: family(tlsMetrics.daysLeft).values(),
+    followerLags: family(replicationMetrics.followerLag).values(),
+    history: recorder.lastHour.read()
+  }
+}

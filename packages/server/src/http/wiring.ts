@@ -1,4 +1,5 @@
 import type { HttpNode } from '@gregor/http'
+import type { Recorder } from '../io/recorder.ts'
 import type { AdminSources } from '../node/admin-answers.ts'
 import type { RunningNode } from '../node/node.ts'
 
@@ -9,5 +10,6 @@ import type { RunningNode } from '../node/node.ts'
 export interface Wiring {
   readonly http: () => HttpNode
   readonly running: () => RunningNode
+  readonly recorder: () => Recorder
   readonly sources: () => AdminSources
 }

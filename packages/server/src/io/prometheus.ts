@@ -7,6 +7,12 @@ import { MetricFamily } from '../metrics/metric-family.ts'
 export interface PrometheusMetrics extends Metrics {
   /** The exposition text and its content type. */
   scrape(): Promise<{ readonly text: string; readonly contentType: string }>
+  /** For reading single values. */
+  readonly family: (definition: MetricDefinition) => MetricFamily
+  /** Brings the gauges up to date as a scrape does, unless they are younger than `freshMs`. */
+  readonly collect: (freshMs: number) => void
+  /** When that was last done, by the monotonic clock. */
+  readonly collectedMs: () => number
 }
 
 /** About how many series are written in one turn of the event loop; requests are served in between. */
@@ -45,13 +51,22 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
   }
   for (const definition of tables.flatMap((table) => Object.values(table))) familyOf(definition)
   const declared = new Set(families.keys())
+  let collectedMs = Number.NEGATIVE_INFINITY
+  const collect = (freshMs: number): void => {
+    if (clock.monotonicMs() - collectedMs < freshMs) return
+    collectedMs = clock.monotonicMs()
+    for (const collector of collectors) collector()
+  }
 
   return {
+    family: familyOf,
+    collect,
+    collectedMs: () => collectedMs,
     counter: (definition, labels) => familyOf(definition).counter(labels),
     gauge: (definition, labels) => familyOf(definition).gauge(labels),
     histogram: (definition, labels) => familyOf(definition).histogram(labels),
     summary: (definition, labels) => familyOf(definition).summary(labels),
-    onScrape: (collect) => void collectors.push(collect),
+    onScrape: (collector) => void collectors.push(collector),
     remove(definition, labels) {
       const family = familyOf(definition)
       family.remove(labels)
@@ -59,7 +74,7 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
       if (family.size === 0 && !declared.has(definition.name)) families.delete(definition.name)
     },
     async scrape() {
-      for (const collect of collectors) collect()
+      collect(0)
       const process = await registry.metrics()
       return { text: `${await textOf(families.values(), clock)}${process}`, contentType: registry.contentType }
     }

@@ -5,6 +5,8 @@ export type Labels = Readonly<Record<string, string>>
 
 /** The value for one set of labels, and how it is formatted. */
 interface Series {
+  /** Of a histogram or summary: how many values it has seen. */
+  readonly value: number
   /** Its complete lines in Prometheus' text format, for each head of its family. */
   lines(nowMs: number): readonly string[]
 }
@@ -59,6 +61,26 @@ export class MetricFamily {
 
   remove(labels: Labels): void {
     this.#series.delete(this.#keyOf(labels))
+  }
+
+  /** Undefined when there is no such series: reading creates none. */
+  value(labels: Labels = {}): number | undefined {
+    return this.#series.get(this.#keyOf(labels))?.value
+  }
+
+  /** All series of a metric with one label. */
+  values(): [label: string, value: number][] {
+    return Array.from(this.#series, ([label, { value }]) => [label, value])
+  }
+
+  /** How many values of a histogram without labels were above `bound`, which is that of one of its buckets. */
+  countAbove(bound: number): number {
+    return (this.#of({}) as HistogramSeries).countAbove(bound)
+  }
+
+  /** Of the recent values of a summary; 0 when there are none. */
+  quantile(labels: Labels, part: number, nowMs: number): number {
+    return (this.#series.get(this.#keyOf(labels)) as SummarySeries | undefined)?.quantile(part, nowMs) ?? 0
   }
 
   /** All series in Prometheus' text format. */
@@ -126,35 +148,35 @@ class LineHead {
 
 class CounterSeries implements Series, Counter {
   readonly #head: LineHead
-  #value = 0
+  value = 0
 
   constructor(name: string, labels: Labels) {
     this.#head = new LineHead(name, labels)
   }
 
   inc(by = 1): void {
-    this.#value += by
+    this.value += by
   }
 
   lines(): readonly string[] {
-    return [`${this.#head.text}${this.#value}\n`]
+    return [`${this.#head.text}${this.value}\n`]
   }
 }
 
 class GaugeSeries implements Series, Gauge {
   readonly #head: LineHead
-  #value = 0
+  value = 0
 
   constructor(name: string, labels: Labels) {
     this.#head = new LineHead(name, labels)
   }
 
   set(value: number): void {
-    this.#value = value
+    this.value = value
   }
 
   lines(): readonly string[] {
-    return [`${this.#head.text}${Number.isFinite(this.#value) ? this.#value : 'NaN'}\n`]
+    return [`${this.#head.text}${Number.isFinite(this.value) ? this.value : 'NaN'}\n`]
   }
 }
 
@@ -173,6 +195,17 @@ class HistogramSeries implements Series, Histogram {
     this.#sumHead = lineHead(`${name}_sum`, labels)
     this.#countHead = lineHead(`${name}_count`, labels)
     this.#counts = this.#heads.map(() => 0)
+  }
+
+  get value(): number {
+    return this.countAbove(Number.NEGATIVE_INFINITY)
+  }
+
+  countAbove(bound: number): number {
+    return this.#counts.reduce(
+      (sum, count, index) => ((this.#bounds[index] ?? Infinity) > bound ? sum + count : sum),
+      0
+    )
   }
 
   observe(value: number): void {
@@ -209,6 +242,14 @@ class SummarySeries implements Series, Summary {
     this.#heads = QUANTILES.map((quantile) => lineHead(name, { ...labels, quantile }))
     this.#sumHead = lineHead(`${name}_sum`, labels)
     this.#countHead = lineHead(`${name}_count`, labels)
+  }
+
+  get value(): number {
+    return this.#count
+  }
+
+  quantile(part: number, nowMs: number): number {
+    return this.#quantiles.read([part], nowMs)[0]!
   }
 
   observe(value: number): void {

@@ -19,6 +19,7 @@ import { warnOfRefusedClients, warnOfUnexpectedClients } from '../io/unexpected-
 import { type PrometheusMetrics, createPrometheusMetrics } from '../io/prometheus.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
 import { registerProcessGauges } from '../io/process-gauges.ts'
+import { Recorder } from '../io/recorder.ts'
 import { startAdmin } from '../io/start-admin.ts'
 import { SurveyThreads } from '../io/survey-threads.ts'
 import { fileOperationsMax } from '../io/thread-pool.ts'
@@ -124,7 +125,13 @@ async function startOnFolders(
   const admin = createAdminServer({ config, answer: askHost ?? answer, node: () => node, log })
   const openHttp: Platform['openHttp'] = async (parts) => {
     const loaded = await import('../http/io/open-http.ts')
-    return loaded.openHttp(parts, { config, tls, running: () => node!, sources: () => sources })
+    return loaded.openHttp(parts, {
+      config,
+      tls,
+      running: () => node!,
+      recorder: () => recorder,
+      sources: () => sources
+    })
   }
   try {
     if (askHost === undefined) await startAdmin(admin, config, log)
@@ -158,6 +165,7 @@ async function startOnFolders(
     throw error
   }
   const running = node
+  const recorder = new Recorder(running, metrics)
   const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
   const certificates = watchCertificates(listeners, nodeScheduler)
   followStores({ config, tls, metadata: running.controller, logger })
@@ -174,6 +182,7 @@ async function startOnFolders(
     stop: async () => {
       stopping = true
       certificates.cancel()
+      recorder.stop()
       await running.stop()
       await Promise.all([preparer.close(), compaction.close(), folderSurvey.close()])
       stopGauges()

@@ -3,7 +3,7 @@ import { table } from './table.ts'
 
 /** The routes that clients can reach, by section. */
 export function httpReference(): string {
-  const sections = routeTable({ http: noNode, running: noNode, sources: noNode }).map(
+  const sections = routeTable({ http: noNode, running: noNode, recorder: noNode, sources: noNode }).map(
     ({ title, introduction, routes }) => {
       const rows = routes
         .filter(({ access }) => access !== 'brokers')

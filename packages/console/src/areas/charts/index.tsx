@@ -1,3 +1,38 @@
-import type { Pages } from '../../ui/index.ts'
+import type { ChartName, ChartsAnswer } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import { Button, Empty, Loaded, Page, useResource, zoneText, type Pages } from '../../ui/index.ts'
+import { measures } from '../overview/measures.ts'
+import { Chart } from './chart.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/charts': Charts }
+
+function Charts() {
+  const resource = useResource<ChartsAnswer>('charts', { everyMs: 5000 })
+  const paused = useSignal<ChartsAnswer | undefined>(undefined)
+  const pause = (
+    <Button
+      icon={paused.value ? 'play' : 'pause'}
+      onClick={() => (paused.value = paused.value ? undefined : resource.data)}
+    >
+      {paused.value ? 'Go on' : 'Pause'}
+    </Button>
+  )
+  return (
+    <Page title="Charts" summary={`The last hour of each broker, in ${zoneText()}.`} actions={resource.data && pause}>
+      <Loaded resource={resource}>{(answer) => <ChartGrid answer={paused.value ?? answer} />}</Loaded>
+    </Page>
+  )
+}
+
+function ChartGrid({ answer }: { readonly answer: ChartsAnswer }) {
+  if (answer.brokers.length === 0) {
+    return <Empty title="No samples yet">A broker takes one every 10 seconds from its start on.</Empty>
+  }
+  return (
+    <div class="charts">
+      {Object.keys(measures).map((name) => (
+        <Chart key={name} name={name as ChartName} answer={answer} />
+      ))}
+    </div>
+  )
+}

@@ -1,3 +1,161 @@
-import type { Pages } from '../../ui/index.ts'
+import type { BalanceAnswer, ReassignmentRow, ReassignmentsAnswer } from '@gregor/console-api/answers'
+import {
+  DialogButton,
+  durationText,
+  Empty,
+  Loaded,
+  Meter,
+  Page,
+  path,
+  Section,
+  Sentence,
+  sizeText,
+  Status,
+  Table,
+  Text,
+  useResource,
+  type Column,
+  type Pages
+} from '../../ui/index.ts'
+import { CancelDialog, MoveDialog, nameOf } from './dialogs.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/reassignments': Reassignments }
+
+function Reassignments() {
+  const resource = useResource<ReassignmentsAnswer>('reassignments', { everyMs: 2000 })
+  const { data } = resource
+  const move = data && (
+    <DialogButton
+      changes
+      kind="primary"
+      denied={data.denied.alter}
+      dialog={(close) => <MoveDialog bootstrap={data.bootstrap} close={close} />}
+    >
+      Move a partition
+    </DialogButton>
+  )
+  return (
+    <Page title="Reassignments" summary="Partitions on their way to other brokers." actions={move}>
+      <Loaded resource={resource}>
+        {(answer) => (
+          <Table
+            label="Moving partitions"
+            columns={columnsOf(answer)}
+            rows={answer.moving}
+            rowKey={nameOf}
+            empty={<NoMoves />}
+          />
+        )}
+      </Loaded>
+      {data && <Balancer />}
+    </Page>
+  )
+}
+
+function NoMoves() {
+  return (
+    <Empty title="No partition is moving">
+      <p>
+        Partitions move when the balancer evens out the load, when you <a href="#/brokers">drain a broker</a>, or when
+        you move one yourself.
+      </p>
+    </Empty>
+  )
+}
+
+const columnsOf = ({ denied, bootstrap }: ReassignmentsAnswer): readonly Column<ReassignmentRow>[] => [
+  {
+    title: 'Partition',
+    sortBy: nameOf,
+    cell: (move) => (
+      <a href={path`#/topics/${move.topic}/partitions?why=${move.partition}`}>
+        <Text value={nameOf(move)} />
+      </a>
+    )
+  },
+  { title: 'From brokers', cell: ({ original }) => original.join(', ') },
+  { title: 'To brokers', cell: ({ target }) => target.join(', ') },
+  {
+    title: 'Progress',
+    kind: 'wide',
+    cell: ({ hasLeader, copies }) =>
+      hasLeader ? (
+        copies.map((copy) => (
+          <p key={copy.broker}>
+            <Copy {...copy} />
+          </p>
+        ))
+      ) : (
+        <Status tone="bad">No leader to copy from</Status>
+      )
+  },
+  {
+    title: 'Time left',
+    kind: 'number',
+    sortBy: ({ secondsLeft }) => secondsLeft,
+    cell: ({ secondsLeft }) => (secondsLeft === null ? 'Not known' : durationText(Math.max(1, secondsLeft) * 1000))
+  },
+  {
+    title: 'Actions',
+    kind: 'actions',
+    cell: (move) => (
+      <DialogButton
+        small
+        changes
+        label={`Stop moving ${nameOf(move)}`}
+        denied={denied.alter}
+        dialog={(close) => <CancelDialog move={move} bootstrap={bootstrap} close={close} />}
+      >
+        Stop
+      </DialogButton>
+    )
+  }
+]
+
+function Copy({ broker, state, bytes, totalBytes, bytesPerSecond }: ReassignmentRow['copies'][number]) {
+  if (state === 'down') return <Status tone="warn">Waits for broker {broker}, which is down</Status>
+  if (state === 'in sync') return <Status tone="ok">Broker {broker} has copied everything</Status>
+  if (bytes === null || totalBytes === null) return <Status tone="info">Broker {broker} copies the records</Status>
+  return (
+    <Meter share={bytes / totalBytes}>
+      Broker {broker} has {sizeText(bytes)} of {sizeText(totalBytes)}
+      {bytesPerSecond !== null && <span class="muted"> · {sizeText(bytesPerSecond)}/s</span>}
+    </Meter>
+  )
+}
+
+function Balancer() {
+  // The controller makes a plan for each answer.
+  const resource = useResource<BalanceAnswer>('balance', { everyMs: 15_000 })
+  return (
+    <Section title="Balancer">
+      <Loaded resource={resource}>
+        {({ headline, isBalanced, stuck, planned, notes }) => (
+          <>
+            <p class="card">
+              <Status tone={isBalanced ? 'ok' : 'info'}>
+                <Sentence value={headline} />
+              </Status>
+            </p>
+            <Lines title="Replicas that cannot leave their broker" lines={stuck} />
+            <Lines title="Moves that would follow" lines={planned} />
+            <Lines title="Why brokers stay uneven" lines={notes} />
+          </>
+        )}
+      </Loaded>
+    </Section>
+  )
+}
+
+function Lines({ title, lines }: { readonly title: string; readonly lines: readonly string[] }) {
+  if (lines.length === 0) return null
+  return (
+    <Table
+      label={title}
+      columns={[{ title, kind: 'wide', cell: (line) => <Sentence value={line} /> }]}
+      rows={lines}
+      rowKey={String}
+      pageSize={20}
+    />
+  )
+}

@@ -1,3 +1,110 @@
-import type { Pages } from '../../ui/index.ts'
+import type { ClusterCheck, OverviewAnswer } from '@gregor/console-api/answers'
+import {
+  Ago,
+  Command,
+  Icon,
+  Loaded,
+  Page,
+  plural,
+  Section,
+  Sentence,
+  useResource,
+  type Pages,
+  type Resource,
+  type Tone
+} from '../../ui/index.ts'
+import { Problems } from './problems.tsx'
+import { RunbookDialog } from './runbook-dialog.tsx'
+import { Trends } from './trends.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/': Overview }
+
+function Overview() {
+  const resource = useResource<OverviewAnswer>('overview', { everyMs: 2000 })
+  return (
+    <Page title="Overview">
+      <Loaded resource={resource}>
+        {(answer) => (
+          <>
+            <div class="card health">
+              <Verdict answer={answer} resource={resource} />
+              <Problems problems={answer.problems} />
+              <Checks checks={answer.checks} />
+            </div>
+            {answer.trends && <Trends trends={answer.trends} />}
+            {answer.trends && answer.counts.topics === 0 && <FirstSteps />}
+          </>
+        )}
+      </Loaded>
+      <RunbookDialog />
+    </Page>
+  )
+}
+
+/** Green only when everything was checked, and just now. */
+function verdictOf({ problems, checks }: OverviewAnswer, isStale: boolean): [Tone, string] {
+  if (problems.length > 0) {
+    const tone = problems.some(({ severity }) => severity === 'critical') ? 'bad' : 'warn'
+    return [tone, `${plural(problems.length, 'problem needs', 'problems need')} attention`]
+  }
+  if (isStale) return ['neutral', 'The state of the cluster is not known']
+  if (checks.some(({ state }) => state === 'unknown')) return ['neutral', 'Nothing is wrong in what could be checked']
+  return ['ok', 'The cluster is healthy']
+}
+
+function Verdict({ answer, resource }: { readonly answer: OverviewAnswer; readonly resource: Resource<unknown> }) {
+  const [tone, words] = verdictOf(answer, resource.isStale)
+  const { brokers, topics, partitions } = answer.counts
+  return (
+    <div class={`verdict ${tone}`}>
+      <Icon name={tone} />
+      <div>
+        <div role="status">
+          <h2>{words}</h2>
+        </div>
+        <p class="muted">
+          {plural(brokers, 'broker')}, {plural(topics, 'topic')}, {plural(partitions, 'partition')}
+          {tone === 'ok' && partitions > 0 && ' in sync'} · checked <Ago ms={resource.readAtMs ?? 0} />
+        </p>
+      </div>
+    </div>
+  )
+}
+
+const pageOfCheck: Readonly<Record<ClusterCheck['name'], string>> = {
+  Partitions: '#/topics',
+  Brokers: '#/brokers',
+  Quorum: '#/quorum',
+  Disks: '#/brokers',
+  Groups: '#/groups',
+  Transactions: '#/transactions'
+}
+
+function Checks({ checks }: Pick<OverviewAnswer, 'checks'>) {
+  return (
+    <ul class="checks" aria-label="Checks">
+      {checks.map(({ name, state, text }) => (
+        <li key={name} class={state === 'passed' ? 'ok' : 'neutral'}>
+          <a href={pageOfCheck[name]}>
+            <Icon name={state === 'passed' ? 'check' : 'neutral'} />
+            <strong>{state === 'passed' ? name : `${name}: not checked`}</strong>
+            <Sentence value={text} />
+          </a>
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+function FirstSteps() {
+  return (
+    <Section title="First steps">
+      <div class="card stack">
+        <p>
+          The cluster has no topics yet. <a href="#/topics">Create one here</a>, or in a terminal:
+        </p>
+        <Command line={'gregor topics create greetings\necho hello | gregor produce greetings'} />
+      </div>
+    </Section>
+  )
+}

@@ -1,0 +1,77 @@
+import { addressText } from '@gregor/base'
+import { ConfigResourceType } from '@gregor/config'
+import type { HttpNode } from '@gregor/http'
+import type { BrokerRegistration, MetadataImage } from '@gregor/metadata'
+import type { QuorumView } from '../quorum/answers.ts'
+import { readQuorum } from '../quorum/read.ts'
+import { fullInMs } from '../vitals/history.ts'
+import { clusterVitals, type HeardVitals } from '../vitals/index.ts'
+import type { LocalNode } from '../vitals/vitals.ts'
+import type { BrokerReport, BrokerRow, BrokerState } from './answers.ts'
+
+export interface ClusterSurvey {
+  /** All that are registered, also those that are down. */
+  readonly brokers: readonly BrokerRow[]
+  readonly quorum: QuorumView
+  readonly vitals: readonly HeardVitals[]
+}
+
+/** The first screen and the pages of brokers show this one result. It is not filtered by rights. */
+export async function surveyCluster(node: HttpNode, local: LocalNode): Promise<ClusterSurvey> {
+  const [quorum, vitals] = await Promise.all([readQuorum(node, local), node.part(clusterVitals).read()])
+  const { image } = node.metadata
+  const brokers = Array.from(image.brokers.values(), (broker): BrokerRow => {
+    const heard = vitals.find(({ id }) => id === broker.id)
+    return {
+      ...fromMetadata(image, broker),
+      state: stateOf(broker, heard, quorum),
+      fencedMs: local.fencedMs(broker.id) ?? null,
+      isController: quorum.leader?.id === broker.id,
+      report: heard === undefined ? null : reportOf(heard)
+    }
+  })
+  return { brokers: brokers.sort((a, b) => a.id - b.id), quorum, vitals }
+}
+
+function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegistration) {
+  const partitions = [...image.partitionsOf(id)]
+  const drain = image.configOverrides(ConfigResourceType.broker, String(id)).get('gregor.drain')
+  return {
+    id,
+    rack: rack ?? null,
+    listeners: endpoints.map((endpoint) => ({
+      name: endpoint.name,
+      address: addressText(endpoint),
+      protocol: endpoint.securityProtocol
+    })),
+    isDraining: drain?.trim().toLowerCase() === 'true',
+    leaders: partitions.filter(({ leader }) => leader === id).length,
+    replicas: partitions.length,
+    inSync: partitions.filter(({ isr }) => isr.includes(id)).length
+  }
+}
+
+function stateOf(broker: BrokerRegistration, heard: HeardVitals | undefined, quorum: QuorumView): BrokerState {
+  if (broker.fenced) return 'fenced'
+  if (broker.inControlledShutdown) return 'stopping'
+  // A broker of an earlier version tells the console nothing, but the quorum hears it.
+  const inQuorum = quorum.members.find(({ id }) => id === broker.id)?.state
+  return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
+}
+
+function reportOf(vitals: HeardVitals): BrokerReport {
+  const { version, startedMs, clock, dirs, memory } = vitals
+  return {
+    version,
+    startedMs,
+    clockAheadMs: Math.abs(clock.aheadMs) > clock.uncertainMs ? Math.round(clock.aheadMs) : 0,
+    dirs: dirs.map((dir) => ({ ...dir, fullInMs: fullInMs(vitals, dir.path) })),
+    memory
+  }
+}
+
+/** An address of this broker for command lines. */
+export function bootstrapOf({ metadata, nodeId }: HttpNode): string {
+  const endpoint = metadata.image.brokers.get(nodeId)?.endpoints[0]
+  return endpoint === undefined ? 'BROKER:9092' : addressText(endpoint)
+}

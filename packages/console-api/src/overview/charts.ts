@@ -1,0 +1,43 @@
+import type { HttpNode } from '@gregor/http'
+import { combined, sum, timesOf, valuesAt } from '../vitals/history.ts'
+import { clusterVitals } from '../vitals/index.ts'
+import type { ChartName, ChartsAnswer, OverviewAnswer, TrendName } from './answers.ts'
+
+const chartNames: readonly ChartName[] = [
+  'bytesIn',
+  'bytesOut',
+  'recordsIn',
+  'replicationIn',
+  'produceP99',
+  'lagSeconds',
+  'busy',
+  'memory'
+]
+
+/** The last hour of each broker, as it last told it. */
+export function chartsOf(node: HttpNode): ChartsAnswer {
+  const { histories } = node.part(clusterVitals)
+  const timesMs = timesOf([...histories.values()], node.clock.wallMs())
+  const brokers = Array.from(histories, ([id, history]) => {
+    const series = Object.fromEntries(chartNames.map((name) => [name, valuesAt(timesMs, history, name)]))
+    return { id, series: series as Record<ChartName, (number | null)[]> }
+  })
+  return {
+    timesMs,
+    brokers: brokers.filter(({ series }) => series.busy.some((value) => value !== null)).sort((a, b) => a.id - b.id)
+  }
+}
+
+/** Traffic is the sum of the brokers. Latency and lag are those of the worst. */
+export function trendsOf(node: HttpNode): NonNullable<OverviewAnswer['trends']> {
+  const histories = [...node.part(clusterVitals).histories.values()]
+  const timesMs = timesOf(histories, node.clock.wallMs())
+  const lines = (name: TrendName) => histories.map((history) => valuesAt(timesMs, history, name))
+  const worst = (values: number[]): number => Math.max(...values)
+  return {
+    bytesIn: combined(lines('bytesIn'), sum),
+    bytesOut: combined(lines('bytesOut'), sum),
+    produceP99: combined(lines('produceP99'), worst),
+    lagSeconds: combined(lines('lagSeconds'), worst)
+  }
+}

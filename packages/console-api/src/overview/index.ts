@@ -1,0 +1,26 @@
+import { json, rights, type Route } from '@gregor/http'
+import { clusterVitals } from '../vitals/index.ts'
+import type { LocalNode } from '../vitals/vitals.ts'
+import { chartsOf } from './charts.ts'
+import { overview } from './overview.ts'
+
+export const overviewRoutes = (local: LocalNode): readonly Route[] => [
+  {
+    method: 'GET',
+    path: '/console/api/overview',
+    doc: 'Lists what is wrong in the cluster, worst first, with the next step.',
+    right: 'Describe on what is shown',
+    handle: async (request) => json(await overview(request, local))
+  },
+  {
+    method: 'GET',
+    path: '/console/api/charts',
+    doc: 'Gives traffic, latency, lag and load of each broker in the last hour.',
+    right: 'Describe on the cluster',
+    async handle({ node, caller }) {
+      caller.require(rights.cluster.describe)
+      await node.part(clusterVitals).read()
+      return json(chartsOf(node))
+    }
+  }
+]

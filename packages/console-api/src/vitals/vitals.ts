@@ -1,0 +1,66 @@
+import type { PartitionImage } from '@gregor/metadata'
+import type { BrokerDir, BrokerMemoryUse } from '../brokers/answers.ts'
+
+/** Series of amounts for each second. */
+export type RateName =
+  | 'bytesIn'
+  | 'bytesOut'
+  | 'recordsIn'
+  | 'replicationIn'
+  | 'busy'
+  | 'failedProduces'
+  | 'failedFetches'
+  | 'isrShrinks'
+  | 'elections'
+  | 'uncleanElections'
+  | 'damages'
+  | 'flushes'
+  | 'slowFlushes'
+  | 'turns'
+  | 'lateTurns'
+
+export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
+
+/** `free:PATH` is the free room of a log dir. */
+export type SeriesName = RateName | LevelName | `free:${string}`
+
+/** The last hour of a broker, every 10 s, oldest first. */
+export interface History {
+  readonly timesMs: readonly number[]
+  readonly series: Readonly<Partial<Record<SeriesName, readonly (number | null)[]>>>
+}
+
+/** What only a broker itself knows. Brokers of other versions read it: fields may be added, but never changed. */
+export interface Vitals {
+  readonly id: number
+  readonly version: string
+  readonly startedMs: number
+  readonly clockMs: number
+  readonly isController: boolean
+  /** Why clients wait or are refused, each with what to do. */
+  readonly shortages: readonly string[]
+  readonly dirs: readonly BrokerDir[]
+  readonly memory: BrokerMemoryUse
+  readonly failedLogs: number
+  /** How long a change of metadata takes. */
+  readonly commitMs: number
+  readonly certificateDays: readonly (readonly [listener: string, days: number])[]
+  readonly followerLags: readonly (readonly [follower: string, records: number])[]
+  readonly history: History
+}
+
+/** A time is missing if it lies before the start of this broker. */
+export interface PartitionOnset {
+  /** Since when it lacks a replica or a leader. */
+  readonly lackingMs?: number
+  /** When it last lost one. */
+  readonly worseMs?: number
+}
+
+/** What the console needs of its own node and cannot get by a Kafka request. */
+export interface LocalNode {
+  readonly vitals: () => Promise<Vitals>
+  readonly knowsController: () => boolean
+  readonly onsetOf: (partition: PartitionImage) => PartitionOnset | undefined
+  readonly fencedMs: (broker: number) => number | undefined
+}

@@ -1,0 +1,155 @@
+import type { BrokerAnswer, BrokerReport } from '@gregor/console-api/answers'
+import type { ComponentChildren } from 'preact'
+import {
+  Ago,
+  Badge,
+  Callout,
+  countText,
+  durationText,
+  Facts,
+  Loaded,
+  Page,
+  path,
+  Section,
+  sizeText,
+  Table,
+  Tabs,
+  Text,
+  useResource,
+  type Column,
+  type PageProps,
+  type Resource
+} from '../../ui/index.ts'
+import { BrokerActions, DrainProgress } from './drain.tsx'
+import { inSyncText, MemoryUse, Roles, Room, State } from './parts.tsx'
+
+export function Broker({ params: { id } }: PageProps<'id'>) {
+  return (
+    <BrokerPage id={id}>
+      {(resource) => <Loaded resource={resource}>{(broker) => <Details {...broker} />}</Loaded>}
+    </BrokerPage>
+  )
+}
+
+export function BrokerConfigs({ params: { id } }: PageProps<'id'>) {
+  return <BrokerPage id={id}>{() => null}</BrokerPage>
+}
+
+function BrokerPage({
+  id,
+  children
+}: {
+  id: string
+  children: (resource: Resource<BrokerAnswer>) => ComponentChildren
+}) {
+  const resource = useResource<BrokerAnswer>(path`brokers/${id}`)
+  const broker = resource.data
+  const tabs = [
+    { label: 'State', href: path`#/brokers/${id}` },
+    { label: 'Configs', href: path`#/brokers/${id}/configs` }
+  ]
+  return (
+    <Page
+      title={`Broker ${id}`}
+      parent={{ label: 'Brokers', href: '#/brokers' }}
+      badges={broker && <Roles {...broker} />}
+      actions={broker && <BrokerActions {...broker} />}
+    >
+      <Tabs label="Broker" tabs={tabs} />
+      {children(resource)}
+    </Page>
+  )
+}
+
+function Details(broker: BrokerAnswer) {
+  const { id, state, fencedMs, report, listeners } = broker
+  return (
+    <>
+      {broker.isDraining && <DrainProgress id={id} />}
+      {report === null && <NoReport {...broker} />}
+      <Facts
+        facts={{
+          State: <State state={state} />,
+          Fenced: fencedMs === null ? undefined : <Ago ms={fencedMs} />,
+          Leaders: countText(broker.leaders),
+          'Replicas in sync': inSyncText(broker),
+          Rack: broker.rack === null ? undefined : <Text value={broker.rack} />,
+          ...(report && { Version: report.version, Started: <Ago ms={report.startedMs} />, Clock: clockText(report) })
+        }}
+      />
+      {report && <Resources {...report} />}
+      <Section title="Listeners">
+        <Table label="Listeners" columns={listenerColumns} rows={listeners} rowKey={({ name }) => name} />
+      </Section>
+    </>
+  )
+}
+
+function NoReport({ state }: BrokerAnswer) {
+  if (state === 'up' || state === 'stopping') {
+    return (
+      <Callout>This broker tells nothing of its disks and memory. It is very busy, or runs an earlier version.</Callout>
+    )
+  }
+  return (
+    <Callout tone="warn">
+      This broker is down, cannot be reached, or is still starting. If it is gone for good, drain it and then remove it.{' '}
+      <a href="#/?runbook=broker-down">Open the runbook</a>
+    </Callout>
+  )
+}
+
+function clockText({ clockAheadMs }: BrokerReport): string {
+  return Math.abs(clockAheadMs) < 50
+    ? 'In step'
+    : `${durationText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`
+}
+
+function Resources({ dirs, memory }: BrokerReport) {
+  return (
+    <>
+      <Section title="Log dirs">
+        <Table label="Log dirs" columns={dirColumns} rows={dirs} rowKey={(dir) => dir.path} />
+      </Section>
+      <Section title="Memory budget" summary="Clients wait while the share for requests or for responses is used up.">
+        <Facts
+          facts={{
+            'Whole process': <MemoryUse usedBytes={memory.residentBytes} bytesMax={memory.budgetBytes} />,
+            Requests: <MemoryUse {...memory.requests} />,
+            Responses: <MemoryUse {...memory.answers} />
+          }}
+        />
+      </Section>
+    </>
+  )
+}
+
+const dirColumns: readonly Column<BrokerReport['dirs'][number]>[] = [
+  {
+    title: 'Path',
+    kind: 'wide',
+    cell: (dir) => (
+      <>
+        <Text mono value={dir.path} /> {dir.isCordoned && <Badge>cordoned</Badge>}
+        {dir.failure !== null && <small class="problem">{dir.failure}</small>}
+      </>
+    )
+  },
+  { title: 'Logs', kind: 'number', cell: ({ logs }) => countText(logs) },
+  { title: 'Size', kind: 'number', cell: ({ logBytes }) => sizeText(logBytes) },
+  {
+    title: 'Disk',
+    cell: (dir) => (
+      <>
+        <Room {...dir} />
+        {dir.fullInMs !== null && <small>full in {durationText(dir.fullInMs)} at the present rate</small>}
+      </>
+    )
+  }
+]
+
+const listenerColumns: readonly Column<BrokerAnswer['listeners'][number]>[] = [
+  { title: 'Name', cell: ({ name }) => <Text value={name} /> },
+  { title: 'Address', cell: ({ address }) => <Text mono value={address} /> },
+  { title: 'Protocol', cell: ({ protocol }) => protocol }
+]

@@ -1,0 +1,127 @@
+import type { PlacementAnswer, ReassignmentRow } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import {
+  ActDialog,
+  api,
+  Callout,
+  Checkbox,
+  commandLine,
+  Facts,
+  notify,
+  path,
+  plural,
+  TextField,
+  useResource,
+  useSettled
+} from '../../ui/index.ts'
+
+type Place = Pick<ReassignmentRow, 'topic' | 'partition'>
+type Brokers = readonly number[]
+
+interface DialogProps {
+  readonly bootstrap: string
+  readonly close: () => void
+}
+
+export const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`
+
+const pathOf = ({ topic, partition }: Place): string => path`reassignments/${topic}/${partition}`
+
+const moveTo = (place: Place, brokers: Brokers): Promise<void> =>
+  api.put(pathOf(place), { replicas: brokers.map((broker) => ({ broker })) })
+
+function commandOf({ topic, partition }: Place, replicas: Brokers, bootstrap: string, flags: string): string {
+  const plan = commandLine('echo', JSON.stringify({ version: 1, partitions: [{ topic, partition, replicas }] }))
+  const tool = commandLine('kafka-reassign-partitions.sh', '--bootstrap-server', bootstrap)
+  return `${plan} > move.json\n${tool} --reassignment-json-file move.json ${flags}`
+}
+
+export function MoveDialog({ bootstrap, close }: DialogProps) {
+  const typed = useSignal({ topic: '', partition: '0' })
+  const chosen = useSignal<Brokers | undefined>(undefined)
+  const place = { topic: typed.value.topic.trim(), partition: Number(typed.value.partition) }
+  const isSettled = useSettled(typed.value) === typed.value && place.topic !== ''
+  const { data, error } = useResource<PlacementAnswer>(isSettled ? pathOf(place) : undefined, { everyMs: 0 })
+  const before = data?.replicas ?? []
+  const after = chosen.value ?? before
+  const field = (name: keyof Place) => ({
+    value: typed.value[name],
+    onChange(text: string) {
+      typed.value = { ...typed.value, [name]: text }
+      chosen.value = undefined
+    }
+  })
+  async function move(): Promise<void> {
+    await moveTo(place, after)
+    notify(`${nameOf(place)} moves to broker ${after.join(', ')}.`, { undo: () => moveTo(place, before) })
+  }
+  return (
+    <ActDialog
+      title="Move a partition"
+      act={data ? `Move ${nameOf(place)}` : 'Move'}
+      command={commandOf(place, after, bootstrap, '--execute --additional')}
+      disabled={after.length === 0 || after.join() === before.join()}
+      onAct={move}
+      onClose={close}
+    >
+      <div class="columns">
+        <TextField label="Topic" error={error?.message} {...field('topic')} />
+        <TextField label="Partition" numeric {...field('partition')} />
+      </div>
+      {data && <BrokerChoice placement={data} chosen={after} onChange={(brokers) => (chosen.value = brokers)} />}
+    </ActDialog>
+  )
+}
+
+function BrokerChoice(props: { placement: PlacementAnswer; chosen: Brokers; onChange: (brokers: Brokers) => void }) {
+  const {
+    placement: { brokers, replicas, minIsr },
+    chosen,
+    onChange
+  } = props
+  return (
+    <>
+      <fieldset class="field">
+        <legend>Brokers</legend>
+        {brokers.map(({ id, rack, isFenced }) => (
+          <Checkbox
+            key={id}
+            label={[`Broker ${id}`, rack, isFenced && 'fenced'].filter(Boolean).join(' · ')}
+            value={chosen.includes(id)}
+            onChange={(isOn) => onChange(isOn ? [...chosen, id] : chosen.filter((other) => other !== id))}
+          />
+        ))}
+      </fieldset>
+      <Facts
+        list
+        facts={{ Replicas: `${replicas.join(', ')} → ${chosen.join(', ') || 'none'}`, 'Preferred leader': chosen[0] }}
+      />
+      {chosen.length > 0 && chosen.length < replicas.length && (
+        <Callout tone="warn">
+          The partition will have {plural(chosen.length, 'replica')} in place of {replicas.length}.
+          {chosen.length <= minIsr && ' The loss of one broker will then stop its writes.'}
+        </Callout>
+      )}
+    </>
+  )
+}
+
+export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonly move: ReassignmentRow }) {
+  const act = `Stop moving ${nameOf(move)}`
+  const stays = `${nameOf(move)} stays on broker ${move.original.join(', ')}.`
+  async function cancel(): Promise<void> {
+    await api.delete(pathOf(move))
+    notify(stays, { undo: () => moveTo(move, move.target) })
+  }
+  return (
+    <ActDialog
+      title={`${act}?`}
+      act={act}
+      command={commandOf(move, move.target, bootstrap, '--cancel --preserve-throttles')}
+      onAct={cancel}
+      onClose={close}
+    >
+      <p>{stays} What other brokers have copied so far is deleted.</p>
+    </ActDialog>
+  )
+}

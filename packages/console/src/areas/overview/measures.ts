@@ -1,0 +1,46 @@
+import type { ChartName } from '@gregor/console-api/answers'
+import { durationText, roughCountText, sizeText } from '../../ui/index.ts'
+
+export interface Measure {
+  readonly title: string
+  readonly text: (value: number) => string
+  /** The least height of a chart, so that noise stays flat. */
+  readonly least: number
+  /** The steps of an axis that read well, where those are not decimal. */
+  readonly steps?: number[]
+}
+
+const bytes = { text: sizeText, least: 1024, steps: Array.from({ length: 50 }, (_, power) => 2 ** power) }
+const byteRate = { ...bytes, text: (value: number) => `${sizeText(value)}/s` }
+const secondSteps = [
+  1,
+  2,
+  5,
+  10,
+  30,
+  60,
+  120,
+  300,
+  600,
+  1800,
+  3600,
+  7200,
+  21_600,
+  ...bytes.steps.map((days) => days * 86_400)
+]
+
+export const measures: Readonly<Record<ChartName, Measure>> = {
+  bytesIn: { title: 'Bytes in', ...byteRate },
+  bytesOut: { title: 'Bytes out', ...byteRate },
+  produceP99: { title: 'Produce time, p99', text: durationText, least: 10 },
+  lagSeconds: {
+    title: 'Worst lag of a group',
+    text: (seconds) => (seconds < 0.5 ? '0 s' : durationText(Math.round(seconds) * 1000)),
+    least: 10,
+    steps: secondSteps
+  },
+  recordsIn: { title: 'Records in', text: (value) => `${roughCountText(value)}/s`, least: 10 },
+  replicationIn: { title: 'Copied from leaders', ...byteRate },
+  busy: { title: 'Event loop busy', text: (share) => `${Math.round(share * 100)} %`, least: 1 },
+  memory: { title: 'Memory', ...bytes }
+}

@@ -1,0 +1,72 @@
+import type { QuorumAnswer } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import { ActDialog, api, commandLine, DialogButton, Facts, notify } from '../../ui/index.ts'
+
+export type Member = QuorumAnswer['members'][number]
+
+interface VoteProps {
+  readonly quorum: QuorumAnswer
+  readonly member: Member
+}
+
+function whyNot({ quorum, member }: VoteProps): string | undefined {
+  if (quorum.leader === null) return 'Voters cannot change without a leader'
+  if (member.isVoter)
+    return quorum.members.filter(({ isVoter }) => isVoter).length === 1 ? 'It is the only voter' : undefined
+  return member.state === 'silent' ? 'Start the node first' : undefined
+}
+
+export function VoteButton(props: VoteProps) {
+  const words = props.member.isVoter ? 'Remove voter' : 'Add voter'
+  return (
+    <DialogButton
+      small
+      changes
+      label={`${words} ${props.member.id}`}
+      denied={props.quorum.denied.alter}
+      off={whyNot(props)}
+      dialog={(close) => <VoteDialog {...props} close={close} />}
+    >
+      {words}
+    </DialogButton>
+  )
+}
+
+function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () => void }) {
+  const { id, state, afterChange } = member
+  // The dialog must not turn into its opposite when the role changes meanwhile.
+  const [removes] = useState(member.isVoter)
+  const act = `${removes ? 'Remove' : 'Add'} voter ${id}`
+  async function change(): Promise<void> {
+    const [forth, back] = removes ? [api.delete, api.put] : [api.put, api.delete]
+    await forth(`quorum/voters/${id}`)
+    notify(`Node ${id} ${removes ? 'votes no more' : 'is a voter now'}.`, {
+      undo: state === 'silent' ? undefined : () => back(`quorum/voters/${id}`)
+    })
+  }
+  return (
+    <ActDialog
+      title={`${act}?`}
+      act={act}
+      danger={removes}
+      command={commandOf({ quorum, member }, removes)}
+      onAct={change}
+      onClose={close}
+    >
+      <p>
+        {removes
+          ? `Node ${id} keeps its partitions, but no longer votes on metadata.`
+          : `Node ${id} votes on metadata as soon as it has caught up.`}
+        {state === 'leading' && ' Another voter takes the lead.'}
+      </p>
+      <Facts list facts={{ Now: quorum.summary, Afterwards: removes === member.isVoter ? afterChange : undefined }} />
+    </ActDialog>
+  )
+}
+
+function commandOf({ quorum, member: { id, directoryId } }: VoteProps, removes: boolean): string {
+  const change = removes
+    ? ['remove-controller', '--controller-id', id, `--controller-directory-id=${directoryId ?? 'ID'}`]
+    : ['--command-config', `node-${id}/server.properties`, 'add-controller']
+  return commandLine('kafka-metadata-quorum.sh', '--bootstrap-server', quorum.bootstrap, ...change)
+}

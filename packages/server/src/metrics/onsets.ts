@@ -1,0 +1,31 @@
+import type { PartitionOnset } from '@gregor/console-api'
+import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
+
+const isWhole = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
+
+/** When partitions lost replicas and brokers were fenced: the metadata has no times. Empty while all is well. */
+export class Onsets {
+  /** The image replaces a partition at each change, so entries of deleted topics go by themselves. */
+  readonly partitions = new WeakMap<PartitionImage, PartitionOnset>()
+  readonly fencedMs = new Map<number, number>()
+
+  apply(
+    delta: Pick<MetadataDelta, 'partitions' | 'brokers'>,
+    image: Pick<MetadataImage, 'brokers'>,
+    nowMs: number
+  ): void {
+    for (const { before, after } of delta.partitions) {
+      if (!isWhole(after)) this.partitions.set(after, this.#onsetOf(before, after, nowMs))
+    }
+    for (const id of delta.brokers) {
+      if (image.brokers.get(id)?.fenced !== true) this.fencedMs.delete(id)
+      else if (!this.fencedMs.has(id)) this.fencedMs.set(id, nowMs)
+    }
+  }
+
+  #onsetOf(before: PartitionImage | undefined, after: PartitionImage, nowMs: number): PartitionOnset {
+    if (before === undefined || isWhole(before)) return { lackingMs: nowMs, worseMs: nowMs }
+    const isWorse = after.isr.length < before.isr.length || (after.leader < 0 && before.leader >= 0)
+    return { ...this.partitions.get(before), ...(isWorse && { worseMs: nowMs }) }
+  }
+}

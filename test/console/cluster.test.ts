@@ -1,0 +1,153 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import type { Page } from 'playwright-core'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { until } from '../support/until.ts'
+import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
+import { checkPage } from './support/check-page.ts'
+import { pressOn, typeInto } from './support/keyboard.ts'
+
+const browser = useBrowser()
+let cluster: TestCluster
+
+const topicOn = (topic: string, replicas: number[], minIsr = 1) => ({
+  topic,
+  replicaAssignment: [{ partition: 0, replicas }],
+  configEntries: [{ name: 'min.insync.replicas', value: String(minIsr) }]
+})
+
+async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
+}
+
+async function replicasOf(topic: string): Promise<string> {
+  const { topics } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+    admin.fetchTopicMetadata({ topics: [topic] })
+  )
+  return topics[0]!.partitions[0]!.replicas.join()
+}
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
+const confirm = (page: Page, name: string) => pressOn(page.getByRole('dialog').getByRole('button', { name }))
+const problems = (page: Page) => page.getByRole('list', { name: 'Problems' }).getByRole('listitem')
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: { 'gregor.balance.enable': 'false' } })
+  await create(topicOn('orders', [1, 3]))
+})
+afterAll(() => cluster.dispose())
+
+describe('a healthy cluster', () => {
+  test('a broker is drained and returns, by keyboard', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/brokers'))
+    await page.getByRole('link', { name: 'Broker 3' }).waitFor()
+    for (const key of ['j', 'j', 'k', 'j', 'j', 'Enter']) await page.keyboard.press(key)
+    await page.getByText(cluster.layout.brokers[2]!.dataFolder).waitFor()
+    await checkPage(page, 'broker')
+
+    await pressOn(button(page, 'Drain'))
+    await page.getByText('Other brokers have room for the 1 replica').waitFor()
+    await page.getByText('gregor brokers drain 3').waitFor()
+    await confirm(page, 'Drain broker 3')
+    await page.getByText('Broker 3 has no replicas any more').waitFor()
+    await until('orders has left broker 3', async () => (await replicasOf('orders')) === '1,2')
+
+    await pressOn(button(page, 'Return to service'))
+    await confirm(page, 'Return broker 3')
+    await button(page, 'Drain').waitFor()
+  })
+
+  test('a voter is removed and added again', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/quorum'))
+    const margin = page.getByRole('status')
+    await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
+    await checkPage(page, 'quorum')
+    await pressOn(button(page, 'Remove voter 3'))
+    await page.getByRole('dialog').getByText('2 of 2 voters up: one failure stops metadata').waitFor()
+    await confirm(page, 'Remove voter 3')
+    await margin.getByText('2 of 2 voters up').waitFor()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+
+    await pressOn(button(page, 'Add voter 3'))
+    await confirm(page, 'Add voter 3')
+    await margin.getByText('3 of 3 voters up').waitFor()
+  })
+
+  test('the charts have a line for each broker', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/charts'))
+    await page.getByRole('img', { name: /^Memory: (?:broker \d at most [\d.]+ MiB(?:, )?){3}$/ }).waitFor()
+    await checkPage(page, 'charts')
+  })
+})
+
+describe('without broker 3', () => {
+  beforeAll(async () => {
+    await create(
+      topicOn('single', [3]),
+      topicOn('payments', [1, 3], 2),
+      topicOn('clicks', [1, 2, 3]),
+      topicOn('audit', [1])
+    )
+    await killBroker(cluster, 3)
+  })
+
+  test('the first screen lists what is wrong, worst first, with cause, time and runbook', async () => {
+    const page = await browser.open(consoleUrl(cluster))
+    const titles = [
+      '1 partition has no leader',
+      '1 partition refuses writes with acks=all',
+      'One more failure stops the quorum',
+      'Broker 3 is fenced',
+      '1 partition lacks an in-sync replica'
+    ]
+    await until('the problems are listed in order', async () => {
+      const shown = await problems(page).getByRole('heading').allTextContents()
+      return shown.filter((title) => titles.includes(title)).join() === titles.join()
+    })
+    const refusing = problems(page).filter({ hasText: 'refuses writes' })
+    expect(await refusing.innerText()).toMatch(/since [\d: -]+\n.*Broker 3 is gone.*which is 2.*payments-0/s)
+    await checkPage(page, 'overview-problems')
+
+    await pressOn(refusing.getByRole('link', { name: 'What to do' }))
+    await page.getByRole('dialog').getByText('NOT_ENOUGH_REPLICAS').waitFor()
+    await checkPage(page, 'runbook')
+    await pressOn(page.getByRole('link', { name: 'broker-down' }))
+    await page.getByRole('dialog', { name: 'Runbook: broker-down' }).waitFor()
+
+    await goTo(page, '/brokers')
+    await page.getByRole('row', { name: /Broker 3.*Fenced since/ }).waitFor()
+    await checkPage(page, 'brokers')
+  })
+
+  test('a move to it waits, and can be stopped', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/reassignments'))
+    await pressOn(button(page, 'Move a partition'))
+    await typeInto(page.getByLabel('Topic'), 'audi')
+    await page.getByText('There is no topic audi.').waitFor()
+    await page.keyboard.type('t')
+    await pressOn(page.getByLabel('Broker 3 · fenced'), 'Space')
+    await page.getByText('"replicas":[1,3]').waitFor()
+    await checkPage(page, 'move-dialog')
+    await confirm(page, 'Move audit-0')
+    await page.getByText('Waits for broker 3, which is down').waitFor()
+    await checkPage(page, 'reassignments')
+
+    await pressOn(button(page, 'Stop moving audit-0'))
+    await confirm(page, 'Stop moving audit-0')
+    await page.getByText('No partition is moving').waitFor()
+    await until('audit is where it was', async () => (await replicasOf('audit')) === '1')
+  })
+
+  test('the last broker serves the first screen without a quorum, and says so first', async () => {
+    await killBroker(cluster, 2)
+    const page = await browser.open(consoleUrl(cluster))
+    await problems(page).first().getByText('Broker 1 reaches no active controller').waitFor()
+    await page.getByText('Broker 2 does not answer').waitFor()
+    await page.getByText('Partitions: not checked').waitFor()
+    await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
+    await page.getByText('This broker reaches no leader of the quorum').waitFor()
+    expect(await button(page, 'Remove voter 2').isDisabled()).toBe(true)
+    // It would wait for a controller before it stops.
+    await killBroker(cluster, 1)
+  })
+})

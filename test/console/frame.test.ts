@@ -1,0 +1,113 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import type { Page } from 'playwright-core'
+import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
+import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'
+import { checkPage } from './support/check-page.ts'
+import { pressOn, typeInto } from './support/keyboard.ts'
+
+const browser = useBrowser()
+const password = 'correct-horse'
+let cluster: TestCluster
+
+beforeAll(async () => {
+  cluster = await startTestCluster({
+    brokers: 1,
+    settings: {
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+      'gregor.bootstrap.scram': ['admin', 'guest']
+        .map((name) => `SCRAM-SHA-256=[name=${name},password=${password}]`)
+        .join(','),
+      'authorizer.class.name': authorizer,
+      'super.users': 'User:admin',
+      'console.read.only': 'true'
+    }
+  })
+})
+afterAll(() => cluster.dispose())
+
+async function openAs(user: string): Promise<Page> {
+  const page = await browser.open(consoleUrl(cluster))
+  await logIn(page, user, password)
+  return page
+}
+
+test('the login leads to the page that was asked for, where a read-only console has its buttons off', async () => {
+  const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
+  await typeInto(page.getByLabel('User'), 'admin')
+  await typeInto(page.getByLabel('Password'), 'wrong')
+  await page.keyboard.press('Enter')
+  await page.locator('form').getByRole('alert').waitFor()
+  await checkPage(page, 'login')
+
+  await logIn(page, 'admin', password)
+  await page.getByText('The console is read-only').waitFor()
+  await page.getByRole('button', { name: 'Drain' }).press('Enter')
+  expect(await page.getByRole('dialog').count()).toBe(0)
+  await page.getByRole('button', { name: 'Log out' }).click()
+  await page.getByRole('heading', { name: 'Log in' }).waitFor()
+})
+
+test('a user without rights is told which one is missing, and sees no green', async () => {
+  const page = await openAs('guest')
+  await page.getByText('Nothing is wrong in what could be checked').waitFor()
+  await page.getByRole('link', { name: /Disks: not checked No right: Describe/ }).waitFor()
+  await goTo(page, '/quorum')
+  await page.getByRole('alert').getByText('Describe').waitFor()
+  for (const path of [
+    'charts',
+    'brokers',
+    'brokers/1',
+    'brokers/1/drain',
+    'reassignments',
+    'reassignments/a/0',
+    'balance'
+  ]) {
+    const { status } = await http(`${urlOf(cluster)}/console/api/${path}`, { user: `guest:${password}` })
+    expect([path, status]).toEqual([path, 403])
+  }
+})
+
+test('theme and keys are kept, and a phone has a menu', async () => {
+  const page = await openAs('admin')
+  await page.keyboard.press('?')
+  await page.getByRole('dialog').waitFor()
+  await checkPage(page, 'settings')
+  await page.getByLabel('Dark').check()
+  await pressOn(page.getByLabel('Use single-letter keys'), 'Space')
+  await page.reload()
+  await page.getByRole('heading', { name: 'Overview' }).waitFor()
+  expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('dark')
+  await page.keyboard.press('?')
+  expect(await page.getByRole('dialog').count()).toBe(0)
+
+  await page.setViewportSize({ width: 320, height: 640 })
+  await pressOn(page.getByRole('button', { name: 'Menu' }))
+  await pressOn(page.getByRole('link', { name: 'Quorum', exact: true }))
+  await page.getByRole('heading', { name: 'Quorum' }).waitFor()
+  expect(await page.getByRole('navigation').count()).toBe(0)
+  await goTo(page, '/nowhere/%')
+  await page.getByRole('heading', { name: 'No such page' }).waitFor()
+})
+
+test('a page tells when its broker hangs or dies, shows no old green, and goes on by itself', async () => {
+  const page = await openAs('admin')
+  const healthy = page.getByText('The cluster is healthy')
+  const notice = page.getByText('Broker 1 has not answered since')
+  await healthy.waitFor()
+  await checkPage(page, 'overview-new')
+
+  cluster.process(1).signal('SIGSTOP')
+  await notice.waitFor().finally(() => cluster.process(1).signal('SIGCONT'))
+  await notice.waitFor({ state: 'detached' })
+
+  await killBroker(cluster, 1)
+  await notice.waitFor()
+  await page.getByText('Out of date').waitFor()
+  expect(await healthy.count()).toBe(0)
+  await checkPage(page, 'overview-lost')
+  await cluster.start(1)
+  await healthy.waitFor()
+})
