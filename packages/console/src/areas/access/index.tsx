@@ -1,3 +1,4 @@
 import type { Pages } from '../../ui/index.ts'
+import { Access } from './access.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/access': Access }

@@ -1,3 +1,5 @@
 import type { Pages } from '../../ui/index.ts'
+import { SubjectList } from './subject-list.tsx'
+import { Subject } from './subject.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/schemas': SubjectList, '/schemas/:subject': Subject }

@@ -1,3 +1,4 @@
 import type { Pages } from '../../ui/index.ts'
+import { Transactions } from './transactions.tsx'
 
-export const pages: Pages = {}
+export const pages: Pages = { '/transactions': Transactions }

@@ -1,0 +1,51 @@
+import type { AccessAnswer } from '@gregor/console-api/answers'
+import { DialogButton, Loaded, Page, query, Tabs, useResource } from '../../ui/index.ts'
+import { Acls } from './acls.tsx'
+import { AddUser } from './password.tsx'
+import { Grant } from './grant.tsx'
+import { Question } from './question.tsx'
+import { Users } from './users.tsx'
+
+export function Access() {
+  const resource = useResource<AccessAnswer>('access', { everyMs: 10_000 })
+  const { data } = resource
+  const showsUsers = query.value.get('view') === 'users'
+  const tabs = [
+    { label: 'ACLs', href: '#/access', current: !showsUsers },
+    { label: 'Users', href: '#/access?view=users', current: showsUsers }
+  ]
+  return (
+    <Page title="Access" summary="Who can log in, and who may do what." actions={data && <Actions access={data} />}>
+      <Loaded resource={resource}>
+        {(access) => (
+          <>
+            {access.hasAuthorizer && <Question access={access} />}
+            <Tabs label="Access" tabs={tabs} />
+            {showsUsers ? <Users access={access} /> : <Acls access={access} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Actions({ access }: { readonly access: AccessAnswer }) {
+  const denied = access.denied.change
+  return (
+    <>
+      <DialogButton changes denied={denied} dialog={(close) => <AddUser onClose={close} />}>
+        Add user
+      </DialogButton>
+      <DialogButton
+        changes
+        kind="primary"
+        icon="plus"
+        denied={denied}
+        off={access.hasAuthorizer ? undefined : 'No authorizer'}
+        dialog={(close) => <Grant access={access} onClose={close} />}
+      >
+        Grant access
+      </DialogButton>
+    </>
+  )
+}

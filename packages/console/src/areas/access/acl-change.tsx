@@ -1,0 +1,25 @@
+import type { AclRow, AclsChangedAnswer } from '@gregor/console-api/answers'
+import { api, Text } from '../../ui/index.ts'
+import { rulesOf, ruleText } from './rules.ts'
+
+const change =
+  (route: string) =>
+  async (acls: readonly AclRow[]): Promise<readonly AclRow[]> =>
+    acls.length === 0 ? [] : (await api.post<AclsChangedAnswer>(route, { acls })).acls
+
+/** Both resolve with the ACLs that they changed, which the other takes back. */
+export const addAcls = change('acls')
+export const deleteAcls = change('acls/delete')
+
+export function RuleSentences({ acls }: { readonly acls: readonly AclRow[] }) {
+  if (acls.length === 0) return null
+  return (
+    <div class="card">
+      {rulesOf(acls).map((rule) => (
+        <p key={rule.key}>
+          <Text value={ruleText(rule)} />
+        </p>
+      ))}
+    </div>
+  )
+}

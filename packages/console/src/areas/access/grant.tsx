@@ -1,0 +1,90 @@
+import type { AccessAnswer, AclRow } from '@gregor/console-api/answers'
+import { type Signal, useSignal } from '@preact/signals'
+import { ActDialog, bound, Checkbox, notify, plural, Segments, TextField } from '../../ui/index.ts'
+import { addAcls, deleteAcls, RuleSentences } from './acl-change.tsx'
+import { Losses, useLosses } from './losses.tsx'
+import { aclsFor, type GrantForm, type Need, needs, type Purpose, type Right } from './purposes.ts'
+import { RightFields } from './right-fields.tsx'
+import { aclCommands, kinds, knownPrincipals } from './rules.ts'
+
+const purposes = [
+  ['reads', 'Reads'],
+  ['writes', 'Writes'],
+  ['transactional', 'Transactional'],
+  ['custom', 'Custom']
+] as const
+
+export function Grant({ access, onClose }: { readonly access: AccessAnswer; readonly onClose: () => void }) {
+  const who = useSignal('')
+  const purpose = useSignal<Purpose>('reads')
+  const names = useSignal<GrantForm['names']>({})
+  const right = useSignal<Right>({ operation: 'Describe', resource: 'topic' })
+  const host = useSignal('')
+  const deny = useSignal(false)
+  const isCustom = purpose.value === 'custom'
+  const wanted = purpose.value === 'custom' ? [right.value] : needs[purpose.value]
+  const acls = aclsFor(wanted, { who: who.value, names: names.value, host: host.value, deny: isCustom && deny.value })
+  const losses = useLosses(acls.length === 0 ? undefined : { add: acls })
+  const hurts = losses.data !== undefined && (losses.data.locksOut || losses.data.losses.length > 0)
+  const command = aclCommands('add', acls).join('\n') || 'gregor acls add USER OPERATION --topic TOPIC'
+  return (
+    <ActDialog
+      title="Grant access"
+      act={acls.length > 1 ? `Add ${acls.length} ACLs` : 'Add ACL'}
+      command={command}
+      disabled={losses.isPending}
+      onAct={() => grant(acls)}
+      onClose={onClose}
+    >
+      <div class="columns">
+        <TextField label="User" required suggestions={knownPrincipals(access)} {...bound(who)} />
+        <TextField label="From address" placeholder="Any" {...bound(host)} />
+      </div>
+      <Segments label="Purpose" options={purposes} {...bound(purpose)} />
+      {isCustom && (
+        <div class="columns">
+          <RightFields withAll right={right} />
+        </div>
+      )}
+      {wanted.map((need) => (
+        <NameField key={need.resource} need={need} names={names} />
+      ))}
+      {isCustom && <Checkbox label="Deny it, whatever other ACLs allow" {...bound(deny)} />}
+      <RuleSentences acls={acls} />
+      {(hurts || acls[0]?.deny) && <Losses preview={losses} />}
+    </ActDialog>
+  )
+}
+
+function NameField({
+  need: { resource, isOptional },
+  names
+}: {
+  readonly need: Need
+  readonly names: Signal<GrantForm['names']>
+}) {
+  if (resource === 'cluster') return null
+  return (
+    <TextField
+      label={
+        resource === 'user'
+          ? 'Owner of the tokens'
+          : kinds[resource].words.replace(/^./, (first) => first.toUpperCase())
+      }
+      required={!isOptional}
+      hint={
+        isOptional
+          ? 'Leave it empty if the client joins no group and commits no offsets.'
+          : 'A name, a prefix as in shop.*, or * for all.'
+      }
+      value={names.value[resource] ?? ''}
+      onChange={(name) => (names.value = { ...names.value, [resource]: name })}
+    />
+  )
+}
+
+async function grant(acls: readonly AclRow[]): Promise<void> {
+  const added = await addAcls(acls)
+  if (added.length === 0) notify('These ACLs were there already.', { tone: 'info' })
+  else notify(`Added ${plural(added.length, 'ACL')} for ${added[0]!.principal}.`, { undo: () => deleteAcls(added) })
+}

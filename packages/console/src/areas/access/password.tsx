@@ -1,0 +1,88 @@
+import type { PasswordAnswer } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import { render } from 'preact'
+import {
+  ActDialog,
+  after,
+  api,
+  bound,
+  Callout,
+  Command,
+  commandLine,
+  Dialog,
+  Form,
+  navigate,
+  session,
+  TextField
+} from '../../ui/index.ts'
+
+export const userCommand = (verb: 'add' | 'remove', name: string): string =>
+  commandLine('gregor', 'users', verb, name.startsWith('-') && '--', name)
+
+/**
+ * Has the broker make a password, and shows it. The dialog stands outside the page: an undo may ask for it anywhere, and who
+ * changes their own password is logged out while they read it.
+ */
+export async function givePassword(name: string, { replace = false } = {}): Promise<void> {
+  const answer = await api.post<PasswordAnswer>('users', { name, replace })
+  const place = document.body.appendChild(document.createElement('div'))
+  function close(): void {
+    render(null, place)
+    place.remove()
+  }
+  // The dialog that asked closes first, and gives the focus back.
+  after(0, () => render(<PasswordOnce {...answer} onClose={close} />, place))
+}
+
+function PasswordOnce({ name, password, mechanisms, onClose }: PasswordAnswer & { readonly onClose: () => void }) {
+  return (
+    <Dialog title={`The password of ${name}`} onClose={onClose}>
+      <Form act="I have saved it" onAct={onClose}>
+        <Callout tone="warn">
+          <strong>It is shown only this once.</strong> The cluster keeps no copy that could be read.
+        </Callout>
+        <Command line={password} />
+        <p class="muted">The user logs in by {mechanisms.join(' or ')}.</p>
+      </Form>
+    </Dialog>
+  )
+}
+
+export function AddUser({ onClose }: { readonly onClose: () => void }) {
+  const typed = useSignal('')
+  const name = typed.value.trim()
+  async function add(): Promise<void> {
+    await givePassword(name)
+    navigate('#/access?view=users')
+  }
+  return (
+    <ActDialog
+      title="Add a user"
+      act={`Add ${name || 'user'}`}
+      disabled={name === ''}
+      command={userCommand('add', name || 'NAME')}
+      onAct={add}
+      onClose={onClose}
+    >
+      <TextField label="Name" required hint="The broker makes a strong password and shows it once." {...bound(typed)} />
+    </ActDialog>
+  )
+}
+
+export function ReplacePassword({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
+  return (
+    <ActDialog
+      title={`New password for ${name}`}
+      act="Replace password"
+      danger
+      command={userCommand('add', name)}
+      onAct={() => givePassword(name, { replace: true })}
+      onClose={onClose}
+    >
+      <p>The old password stops working at once and cannot return. Clients need the new one when they next connect.</p>
+      {session.value?.principal === `User:${name}` && (
+        <Callout tone="warn">This is you. You will have to log in again with the new password.</Callout>
+      )}
+    </ActDialog>
+  )
+}

@@ -1,0 +1,57 @@
+import type { AclResourceKind, AclRow } from '@gregor/console-api/answers'
+
+export type Purpose = 'reads' | 'writes' | 'transactional' | 'custom'
+
+export interface Right {
+  readonly operation: string
+  readonly resource: AclResourceKind
+}
+
+export interface Need extends Right {
+  readonly isOptional?: true
+}
+
+/** The least that a client needs. Read and Write imply Describe, and idempotence needs no right of its own (KIP-679). */
+export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>> = {
+  reads: [
+    { operation: 'Read', resource: 'topic' },
+    { operation: 'Read', resource: 'group', isOptional: true }
+  ],
+  writes: [{ operation: 'Write', resource: 'topic' }],
+  transactional: [
+    { operation: 'Write', resource: 'topic' },
+    { operation: 'Write', resource: 'transactionalId' },
+    { operation: 'Read', resource: 'group', isOptional: true }
+  ]
+}
+
+/** As it was typed. */
+export interface GrantForm {
+  readonly who: string
+  readonly names: Readonly<Partial<Record<AclResourceKind, string>>>
+  readonly host: string
+  readonly deny: boolean
+}
+
+/** None while the form lacks something. A name that ends with a star is a prefix. */
+export function aclsFor(wanted: readonly Need[], { who, names, host, deny }: GrantForm): AclRow[] {
+  const nameOf = ({ resource }: Need): string =>
+    resource === 'cluster' ? 'kafka-cluster' : (names[resource] ?? '').trim()
+  if (who.trim() === '' || wanted.some((need) => !need.isOptional && nameOf(need) === '')) return []
+  const principal = who.includes(':') ? who.trim() : `User:${who.trim()}`
+  return wanted
+    .filter((need) => nameOf(need) !== '')
+    .map((need) => {
+      const prefixed = /.\*$/.test(nameOf(need))
+      const name = prefixed ? nameOf(need).slice(0, -1) : nameOf(need)
+      return {
+        principal,
+        operation: need.operation,
+        resource: need.resource,
+        name,
+        prefixed,
+        host: host.trim() || '*',
+        deny
+      }
+    })
+}

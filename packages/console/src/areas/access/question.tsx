@@ -1,0 +1,57 @@
+import type { AccessAnswer, AccessVerdict } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import { bound, Callout, Previewed, Text, TextField, usePreview } from '../../ui/index.ts'
+import type { Right } from './purposes.ts'
+import { RightFields } from './right-fields.tsx'
+import { knownPrincipals } from './rules.ts'
+
+/** "May alice write to orders?" */
+export function Question({ access }: { readonly access: AccessAnswer }) {
+  const who = useSignal('')
+  const right = useSignal<Right>({ operation: 'Write', resource: 'topic' })
+  const name = useSignal('')
+  const host = useSignal('')
+  const hasName = right.value.resource !== 'cluster'
+  const asked = {
+    ...right.value,
+    principal: who.value.trim(),
+    name: hasName ? name.value.trim() : undefined,
+    host: host.value.trim() || undefined
+  }
+  const verdict = usePreview<AccessVerdict>(
+    'access/check',
+    asked.principal === '' || asked.name === '' ? undefined : asked
+  )
+  return (
+    <section class="card stack" aria-label="Check a right">
+      <h2>May a user do this?</h2>
+      <div class="columns access-question">
+        <TextField label="User" placeholder="alice" suggestions={knownPrincipals(access)} {...bound(who)} />
+        <RightFields right={right} />
+        <TextField label="Name" placeholder={hasName ? 'orders' : ''} disabled={!hasName} {...bound(name)} />
+        <TextField label="From address" placeholder="Any" {...bound(host)} />
+      </div>
+      <div role="status">
+        <Previewed preview={verdict} idle="The answer comes as you type, with the rule that decides.">
+          {(answer) => <Verdict {...answer} />}
+        </Previewed>
+      </div>
+    </section>
+  )
+}
+
+function Verdict({ allowed, sentence, reason, exceptFrom }: AccessVerdict) {
+  return (
+    <Callout tone={allowed ? 'ok' : 'warn'}>
+      <p>
+        <strong>
+          {allowed ? 'Yes.' : 'No.'} <Text value={sentence} />
+        </strong>
+      </p>
+      <Text value={reason} />{' '}
+      {exceptFrom.length > 0 && (
+        <Text value={`From ${exceptFrom.join(', ')} the answer is ${allowed ? 'no' : 'yes'}.`} />
+      )}
+    </Callout>
+  )
+}

@@ -1,0 +1,28 @@
+import type { AclResourceKind } from '@gregor/console-api/answers'
+import type { Signal } from '@preact/signals'
+import { Select } from '../../ui/index.ts'
+import type { Right } from './purposes.ts'
+import { kinds } from './rules.ts'
+
+const resources = Object.entries(kinds).map(([kind, { words }]) => [kind as AclResourceKind, words] as const)
+
+/** Chooses a type of resource, and one of the operations that it has. */
+export function RightFields({ right, withAll = false }: { readonly right: Signal<Right>; readonly withAll?: boolean }) {
+  const { operation, resource } = right.value
+  const operationsOn = (kind: AclResourceKind): string[] => [...kinds[kind].operations, ...(withAll ? ['All'] : [])]
+  function choose(kind: AclResourceKind): void {
+    const possible = operationsOn(kind)
+    right.value = { resource: kind, operation: possible.includes(operation) ? operation : possible[0]! }
+  }
+  return (
+    <>
+      <Select
+        label="Operation"
+        options={operationsOn(resource).map((name) => [name, name] as const)}
+        value={operation}
+        onChange={(chosen) => (right.value = { resource, operation: chosen })}
+      />
+      <Select label="Resource" options={resources} value={resource} onChange={choose} />
+    </>
+  )
+}

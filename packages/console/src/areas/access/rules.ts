@@ -1,0 +1,85 @@
+import type { AccessAnswer, AclResourceKind, AclRow } from '@gregor/console-api/answers'
+import { commandLine } from '../../ui/command-line.ts'
+
+interface Kind {
+  readonly words: string
+  /** Of `gregor acls`. */
+  readonly option: string
+  readonly operations: readonly string[]
+}
+
+export const kinds: Readonly<Record<AclResourceKind, Kind>> = {
+  topic: {
+    words: 'topic',
+    option: '--topic',
+    operations: ['Write', 'Read', 'Describe', 'Create', 'Delete', 'Alter', 'DescribeConfigs', 'AlterConfigs']
+  },
+  group: {
+    words: 'group',
+    option: '--group',
+    operations: ['Read', 'Describe', 'Delete', 'DescribeConfigs', 'AlterConfigs']
+  },
+  transactionalId: { words: 'transactional id', option: '--transactional-id', operations: ['Write', 'Describe'] },
+  cluster: {
+    words: 'cluster',
+    option: '--cluster',
+    operations: ['Describe', 'Alter', 'Create', 'DescribeConfigs', 'AlterConfigs', 'IdempotentWrite', 'ClusterAction']
+  },
+  delegationToken: { words: 'delegation token', option: '--delegation-token', operations: ['Describe'] },
+  user: { words: 'user', option: '--user-principal', operations: ['CreateTokens', 'DescribeTokens'] }
+}
+
+/** The ACLs that differ only in their operation. */
+export interface Rule extends Omit<AclRow, 'operation'> {
+  readonly key: string
+  readonly acls: readonly AclRow[]
+}
+
+export function rulesOf(acls: readonly AclRow[]): Rule[] {
+  const rules = new Map<string, Rule>()
+  for (const acl of acls) {
+    const key = JSON.stringify([acl.principal, acl.resource, acl.name, acl.prefixed, acl.host, acl.deny])
+    rules.set(key, { ...acl, key, acls: [...(rules.get(key)?.acls ?? []), acl] })
+  }
+  return [...rules.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
+}
+
+export const operationsOf = ({ acls }: Rule): string[] => acls.map(({ operation }) => operation).sort()
+
+/** `topic orders`, `all topics`, `topics that begin with eu.` */
+export function resourceText({ resource, name, prefixed }: Pick<AclRow, 'resource' | 'name' | 'prefixed'>): string {
+  if (resource === 'cluster') return 'the cluster'
+  const { words } = kinds[resource]
+  if (prefixed) return `${words}s that begin with ${name}`
+  return name === '*' ? `all ${words}s` : `${words} ${name}`
+}
+
+export function ruleText(rule: Rule): string {
+  const from = rule.host === '*' ? '' : ` from ${rule.host}`
+  return `${rule.deny ? 'Deny' : 'Allow'} ${rule.principal}: ${operationsOf(rule).join(', ')} on ${resourceText(rule)}${from}`
+}
+
+export function aclCommands(verb: 'add' | 'remove', acls: readonly AclRow[]): string[] {
+  return rulesOf(acls).map((rule) => {
+    const { principal, resource, name, prefixed, host, deny } = rule
+    const from = host === '*' ? [] : ['--host', host]
+    return commandLine(
+      'gregor',
+      'acls',
+      verb,
+      principal,
+      ...operationsOf(rule),
+      kinds[resource].option,
+      resource !== 'cluster' && name,
+      prefixed && '--prefix',
+      ...from,
+      deny && '--deny'
+    )
+  })
+}
+
+/** Everybody that a user or an ACL names, as one would type them. */
+export function knownPrincipals({ users, acls }: AccessAnswer): string[] {
+  const principals = new Set([...users.map(({ name }) => `User:${name}`), ...acls.map(({ principal }) => principal)])
+  return Array.from(principals, (principal) => principal.replace(/^User:(?!.*:)/s, '')).sort()
+}

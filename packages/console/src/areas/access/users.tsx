@@ -1,0 +1,136 @@
+import type { AccessAnswer, AclRow, UserRow } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import {
+  ActDialog,
+  api,
+  Badge,
+  bound,
+  Button,
+  Checkbox,
+  type Column,
+  DialogButton,
+  Empty,
+  notify,
+  plural,
+  SearchedTable,
+  Text,
+  withQuery
+} from '../../ui/index.ts'
+import { addAcls, deleteAcls } from './acl-change.tsx'
+import { Losses, useLosses } from './losses.tsx'
+import { givePassword, ReplacePassword, userCommand } from './password.tsx'
+import { aclCommands } from './rules.ts'
+
+export function Users({ access }: { readonly access: AccessAnswer }) {
+  const denied = access.denied.change
+  const deleted = useSignal<DeletedUser | undefined>(undefined)
+  const columns: readonly Column<UserRow>[] = [
+    {
+      title: 'User',
+      cell: ({ name }) => (
+        <strong>
+          <Text value={name} />
+        </strong>
+      )
+    },
+    { title: 'Logs in by', cell: ({ mechanisms }) => mechanisms.join(', ') },
+    { title: 'Rights', cell: ({ name }) => <Rights access={access} name={name} /> },
+    {
+      title: 'Actions',
+      kind: 'actions',
+      cell: ({ name }) => (
+        <div class="row">
+          <DialogButton
+            small
+            changes
+            label={`New password for ${name}`}
+            denied={denied}
+            dialog={(close) => <ReplacePassword name={name} onClose={close} />}
+          >
+            New password
+          </DialogButton>
+          <Button
+            small
+            changes
+            label={`Delete ${name}`}
+            denied={denied}
+            onClick={() => (deleted.value = { name, acls: aclsOf(access, name) })}
+          >
+            Delete
+          </Button>
+        </div>
+      )
+    }
+  ]
+  if (access.users.length === 0)
+    return (
+      <Empty title="No users yet">
+        Users log in with a password, by SCRAM. Clients with a certificate or a token need no entry here.
+      </Empty>
+    )
+  return (
+    <>
+      <SearchedTable
+        label="Users"
+        noun="user"
+        hint="Find a user"
+        columns={columns}
+        rows={access.users}
+        rowKey={({ name }) => name}
+        words={({ name }) => [name]}
+      />
+      {deleted.value && <DeleteUser {...deleted.value} onClose={() => (deleted.value = undefined)} />}
+    </>
+  )
+}
+
+const aclsOf = ({ acls }: AccessAnswer, name: string): AclRow[] =>
+  acls.filter(({ principal }) => principal === `User:${name}`)
+
+function Rights({ access, name }: { readonly access: AccessAnswer; readonly name: string }) {
+  if (!access.hasAuthorizer) return <>All</>
+  if (access.superUsers.includes(`User:${name}`)) return <Badge tone="info">super user</Badge>
+  const count = aclsOf(access, name).length
+  if (count === 0) return <span class="muted">No ACLs</span>
+  return <a href={withQuery('#/access', { search: `User:${name}:` })}>{plural(count, 'ACL')}</a>
+}
+
+interface DeletedUser {
+  readonly name: string
+  readonly acls: readonly AclRow[]
+}
+
+function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: () => void }) {
+  const withAcls = useSignal(true)
+  const remove = withAcls.value ? acls : []
+  const losses = useLosses({ user: name, remove })
+  const command = [userCommand('remove', name), ...aclCommands('remove', remove)].join('\n')
+  return (
+    <ActDialog
+      title={`Delete user ${name}`}
+      act={`Delete ${name}`}
+      danger
+      disabled={losses.isPending}
+      command={command}
+      onAct={() => deleteUser({ name, acls: remove })}
+      onClose={onClose}
+    >
+      <p>The user's connections end at once. You can bring the user back, but only with a new password.</p>
+      {acls.length > 0 && (
+        <Checkbox label={`Also delete the user's ${plural(acls.length, 'ACL')}`} {...bound(withAcls)} />
+      )}
+      <Losses preview={losses} />
+    </ActDialog>
+  )
+}
+
+/** The user goes first and comes back last, so that it is never there without its Deny rules. */
+async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
+  async function undo(): Promise<void> {
+    await addAcls(acls)
+    await givePassword(name)
+  }
+  await api.post('users/delete', { name })
+  notify(`User ${name} was deleted.`, { undo, undoLabel: 'Bring back' })
+  await deleteAcls(acls)
+}

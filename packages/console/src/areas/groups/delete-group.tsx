@@ -1,0 +1,50 @@
+import type { GroupAnswer, GroupPartition, OffsetsMovedAnswer } from '@gregor/console-api/answers'
+import { ActDialog, api, type Column, commandLine, navigate, notify, Table, Text, withQuery } from '../../ui/index.ts'
+import { applyMoves, StopFirst } from './move-dialog.tsx'
+import { partitionName } from './offsets.ts'
+import { Count } from './words.tsx'
+
+const columns: readonly Column<GroupPartition>[] = [
+  { title: 'Partition', cell: (row) => <Text value={partitionName(row)} /> },
+  { title: 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> },
+  { title: 'Lag in records', kind: 'number', cell: ({ lag }) => <Count value={lag} /> }
+]
+
+export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; readonly onClose: () => void }) {
+  const { id, members } = group
+  const offsets = group.partitions.filter(({ committed }) => committed !== null)
+  async function remove(): Promise<void> {
+    const { undo } = await api.delete<OffsetsMovedAnswer>(withQuery('group', { id }))
+    navigate('#/groups', { replace: true })
+    notify(`Group ${id} was deleted.`, {
+      undo: undo.length === 0 ? undefined : () => applyMoves(id, undo),
+      undoLabel: 'Put back'
+    })
+  }
+  const command = commandLine('gregor', 'groups', 'delete', id.startsWith('-') && '--', id)
+  return (
+    <ActDialog
+      title={`Delete group ${id}`}
+      act={`Delete ${id}`}
+      danger
+      disabled={members.length > 0}
+      command={command}
+      onAct={remove}
+      onClose={onClose}
+    >
+      <StopFirst members={members.length} />
+      <p>
+        The group loses its offsets. A consumer that comes back starts where <code>auto.offset.reset</code> says. You
+        can put the offsets back for a day.
+      </p>
+      <Table
+        label="Offsets"
+        columns={columns}
+        rows={offsets}
+        rowKey={partitionName}
+        pageSize={10}
+        empty={<p class="muted">It has no offsets in the topics that you may describe.</p>}
+      />
+    </ActDialog>
+  )
+}

@@ -1,0 +1,82 @@
+import type { GroupAnswer } from '@gregor/console-api/answers'
+import { durationText, plural } from '../../ui/units.ts'
+import { partitionName } from './offsets.ts'
+
+interface Reason {
+  readonly tone: 'info' | 'warn'
+  readonly title: string
+  readonly text: string
+  readonly link?: { readonly label: string; readonly href: string }
+}
+
+type Observed = Pick<GroupAnswer, 'lag' | 'partitions' | 'members' | 'history'>
+
+const restless = { leavesMin: 5, withinMs: 600_000 }
+
+/** Why a group is behind, as far as the brokers can see it. */
+export function diagnose(group: Observed, nowMs: number): Reason[] {
+  return [expired, leaderless, deserted, unassigned, unsettled, held].flatMap((check) => check(group, nowMs) ?? [])
+}
+
+const isBehind = ({ lag }: { readonly lag: string | null }): boolean => lag !== null && lag !== '0'
+
+function named(partitions: Observed['partitions']): string {
+  const first = partitions.slice(0, 3).map(partitionName).join(', ')
+  return partitions.length > 3 ? `${first} and ${partitions.length - 3} more` : first
+}
+
+function expired({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter((partition) => partition.expired !== null)
+  if (found.length === 0) return undefined
+  const count = found.reduce((sum, partition) => sum + BigInt(partition.expired!), 0n)
+  const text = `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers go on where \`auto.offset.reset\` says.`
+  return { tone: 'warn', title: 'Records were deleted before they were read.', text }
+}
+
+function leaderless({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(({ committed, end }) => committed !== null && end === null)
+  if (found.length === 0) return undefined
+  return {
+    tone: 'warn',
+    title: 'A leader does not answer.',
+    text: `The lag in ${named(found)} is unknown.`,
+    link: { label: 'See what is wrong', href: '#/' }
+  }
+}
+
+function deserted(group: Observed, nowMs: number): Reason | undefined {
+  if (group.members.length > 0 || !isBehind(group)) return undefined
+  const left = group.history?.events.find(({ what }) => what === 'left')
+  const text =
+    left === undefined
+      ? 'Nobody reads for it, unless its consumers assign their partitions themselves.'
+      : `The last one went ${durationText(Math.max(1000, nowMs - left.atMs))} ago: ${left.detail}.`
+  return { tone: 'info', title: 'This group has no members.', text }
+}
+
+function unassigned({ partitions, members }: Observed): Reason | undefined {
+  const found = partitions.filter((partition) => partition.member === null && isBehind(partition))
+  if (members.length === 0 || found.length === 0) return undefined
+  const text = `No member has ${named(found)}. The group is rebalancing, or no longer subscribes to the topic.`
+  return { tone: 'info', title: 'Some partitions have no reader.', text }
+}
+
+function unsettled({ history, members }: Observed, nowMs: number): Reason | undefined {
+  const leaves = history?.events.filter(({ what, atMs }) => what === 'left' && atMs > nowMs - restless.withinMs) ?? []
+  // A deployment replaces each member once.
+  if (members.length === 0 || leaves.length < Math.max(restless.leavesMin, 2 * members.length)) return undefined
+  const text = `It happened ${leaves.length} times in ${durationText(restless.withinMs)}, and each time partitions pause. The last reason: ${leaves[0]!.detail}.`
+  return { tone: 'warn', title: 'Members keep leaving.', text }
+}
+
+function held({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(({ heldAt, committed }) => heldAt !== null && heldAt === committed)
+  if (found.length === 0) return undefined
+  const text = `With \`read_committed\`, the group waits for it in ${named(found)}.`
+  return {
+    tone: 'info',
+    title: 'A transaction is open.',
+    text,
+    link: { label: 'See the transactions', href: '#/transactions' }
+  }
+}

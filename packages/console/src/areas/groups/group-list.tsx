@@ -1,0 +1,85 @@
+import type { GroupListAnswer, GroupRow } from '@gregor/console-api/answers'
+import {
+  Badge,
+  type Column,
+  Command,
+  Empty,
+  Loaded,
+  Page,
+  path,
+  SearchedTable,
+  Text,
+  useResource
+} from '../../ui/index.ts'
+import { Incomplete } from './incomplete.tsx'
+import { DeletedGroups } from './kept-offsets.tsx'
+import { NameLinks } from './name-links.tsx'
+import { GroupState, lagColumns } from './words.tsx'
+
+const columns: readonly Column<GroupRow>[] = [
+  {
+    title: 'Group',
+    sortBy: ({ id }) => id,
+    cell: ({ id }) => (
+      <a href={path`#/groups/${id}`}>
+        <Text value={id || '(no name)'} />
+      </a>
+    )
+  },
+  {
+    title: 'State',
+    sortBy: ({ state }) => state,
+    cell: ({ state }) => (
+      <span class="nowrap">
+        <GroupState state={state} />
+      </span>
+    )
+  },
+  { title: 'Protocol', cell: ({ type }) => <Badge>{type}</Badge> },
+  { title: 'Topics', cell: ({ topics }) => <NameLinks area="topics" names={topics} /> },
+  ...lagColumns
+]
+
+export function GroupList() {
+  const list = useResource<GroupListAnswer>('groups', { everyMs: 5000 })
+  return (
+    <Page title="Groups" summary="Who reads what. The group that is furthest behind comes first.">
+      <Loaded resource={list}>
+        {({ groups, missing, isFiltered }) => (
+          <>
+            <Incomplete reasons={missing} />
+            {groups.length > 0 && <Groups groups={groups} />}
+            {groups.length === 0 && missing.length === 0 && <NoGroups isFiltered={isFiltered} />}
+            <DeletedGroups existing={new Set(groups.map(({ id }) => id))} />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Groups({ groups }: Pick<GroupListAnswer, 'groups'>) {
+  return (
+    <SearchedTable
+      label="Groups"
+      noun="group"
+      hint="Find a group or topic"
+      columns={columns}
+      rows={groups}
+      rowKey={({ id }) => id}
+      words={({ id, topics }) => [id, ...topics]}
+    />
+  )
+}
+
+function NoGroups({ isFiltered }: Pick<GroupListAnswer, 'isFiltered'>) {
+  return (
+    <Empty title={isFiltered ? 'No groups that you may see' : 'No groups yet'}>
+      {isFiltered && <p>You see a group if you have the right Describe on it.</p>}
+      <p>
+        A group appears when a consumer with a <code>group.id</code> joins or commits an offset.
+      </p>
+      <Command line="gregor consume TOPIC --group my-group" />
+    </Empty>
+  )
+}

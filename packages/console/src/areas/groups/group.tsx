@@ -1,0 +1,110 @@
+import type { GroupAnswer } from '@gregor/console-api/answers'
+import {
+  Callout,
+  countText,
+  DialogButton,
+  Facts,
+  Loaded,
+  nowMs,
+  Page,
+  type PageProps,
+  path,
+  query,
+  Sentence,
+  Tabs,
+  Text,
+  useResource,
+  withQuery
+} from '../../ui/index.ts'
+import { DeleteGroup } from './delete-group.tsx'
+import { diagnose } from './diagnose.ts'
+import { History } from './history.tsx'
+import { EarlierOffsets } from './kept-offsets.tsx'
+import { Members } from './members.tsx'
+import { MoveOffsets } from './move-offsets.tsx'
+import { Partitions } from './partitions.tsx'
+import { Behind, Count, GroupState } from './words.tsx'
+
+const views = [
+  { name: 'partitions', label: 'Partitions', View: Partitions },
+  { name: 'members', label: 'Members', View: Members },
+  { name: 'history', label: 'History', View: History },
+  { name: 'earlier', label: 'Earlier offsets', View: EarlierOffsets }
+] as const
+
+export function Group({ params: { group: id } }: PageProps<'group'>) {
+  const resource = useResource<GroupAnswer>(withQuery('group', { id }))
+  const { data } = resource
+  const shown = views.find(({ name }) => name === query.value.get('view')) ?? views[0]
+  const tabs = views.map(({ name, label }) => ({
+    label,
+    href: path`#/groups/${id}?view=${name}`,
+    current: name === shown.name
+  }))
+  return (
+    <Page
+      title={id || '(no name)'}
+      parent={{ label: 'Groups', href: '#/groups' }}
+      actions={data && <Actions group={data} />}
+    >
+      <Loaded resource={resource}>
+        {(group) => (
+          <>
+            <Summary group={group} />
+            <Tabs label="Group" tabs={tabs} />
+            <shown.View group={group} />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Actions({ group }: { readonly group: GroupAnswer }) {
+  const { denied } = group
+  return (
+    <>
+      <DialogButton changes denied={denied.move} dialog={(close) => <MoveOffsets group={group} onClose={close} />}>
+        Move offsets
+      </DialogButton>
+      <DialogButton
+        changes
+        kind="danger"
+        denied={denied.delete}
+        dialog={(close) => <DeleteGroup group={group} onClose={close} />}
+      >
+        Delete group
+      </DialogButton>
+    </>
+  )
+}
+
+function Summary({ group }: { readonly group: GroupAnswer }) {
+  const { state, lag, members, type, assignor, coordinator } = group
+  return (
+    <>
+      <Facts
+        facts={{
+          State: <GroupState state={state} />,
+          'Lag in records': <Count value={lag} />,
+          'Behind by': <Behind {...group} />,
+          Members: countText(members.length),
+          Protocol: (
+            <>
+              {type}{' '}
+              <small>
+                <Text value={assignor} />
+              </small>
+            </>
+          ),
+          Coordinator: <a href={path`#/brokers/${coordinator}`}>Broker {coordinator}</a>
+        }}
+      />
+      {diagnose(group, nowMs()).map(({ tone, title, text, link }) => (
+        <Callout key={title} tone={tone}>
+          <strong>{title}</strong> <Sentence value={text} /> {link && <a href={link.href}>{link.label}</a>}
+        </Callout>
+      ))}
+    </>
+  )
+}

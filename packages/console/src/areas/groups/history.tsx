@@ -1,0 +1,57 @@
+import type { GroupAnswer, GroupEventRow } from '@gregor/console-api/answers'
+import { Badge, type Column, Empty, Table, Text, Time, type Tone } from '../../ui/index.ts'
+
+const tones: Readonly<Record<string, Tone>> = { joined: 'ok', left: 'warn', refused: 'bad' }
+
+const columns: readonly Column<GroupEventRow>[] = [
+  { title: 'Time', kind: 'narrow', cell: ({ atMs }) => <Time ms={atMs} /> },
+  { title: 'Event', kind: 'narrow', cell: ({ what }) => <Badge tone={tones[what] ?? 'neutral'}>{what}</Badge> },
+  {
+    title: 'Client',
+    cell: ({ clientId, host }) =>
+      clientId !== null && (
+        <>
+          <Text value={clientId} />{' '}
+          <span class="muted">
+            <Text value={host ?? ''} />
+          </span>
+        </>
+      )
+  },
+  {
+    title: 'Detail',
+    kind: 'wide',
+    cell: ({ detail, had }) => (
+      <>
+        <Text value={detail} />
+        {had.length > 0 && (
+          <small>
+            Had <Text value={had.join(', ')} />
+          </small>
+        )}
+      </>
+    )
+  },
+  { title: 'Epoch', kind: 'number', cell: ({ epoch }) => epoch }
+]
+
+export function History({ group: { history, coordinator } }: { readonly group: GroupAnswer }) {
+  if (history === null)
+    return <Empty title="No history">Broker {coordinator} did not tell it. This page keeps asking.</Empty>
+  const { events, sinceMs } = history
+  const empty = <Empty title="Nothing has happened">Members that join or leave appear here, with the reason.</Empty>
+  return (
+    <>
+      <Table
+        label="History"
+        columns={columns}
+        rows={events}
+        rowKey={(event) => events.length - events.indexOf(event)}
+        empty={empty}
+      />
+      <small>
+        The history begins at <Time ms={sinceMs} />, when broker {coordinator} became the coordinator.
+      </small>
+    </>
+  )
+}

@@ -1,0 +1,103 @@
+import type { GroupAnswer, KeptOffsetsRow } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import {
+  Button,
+  type Column,
+  countText,
+  Empty,
+  Loaded,
+  Section,
+  Table,
+  Text,
+  Time,
+  useResource,
+  withQuery
+} from '../../ui/index.ts'
+import { MoveDialog } from './move-dialog.tsx'
+
+const acts = { move: 'Before a move', delete: 'Before the group was deleted' }
+
+export function EarlierOffsets({ group: { id, members } }: { readonly group: GroupAnswer }) {
+  const kept = useResource<KeptOffsetsRow[]>(withQuery('kept-offsets', { id }), { everyMs: 0 })
+  return (
+    <Loaded resource={kept}>
+      {(rows) =>
+        rows.length === 0 ? (
+          <Empty title="No earlier offsets">
+            When somebody moves this group in the console, its old offsets stay here for a day.
+          </Empty>
+        ) : (
+          <KeptTable
+            label="Earlier offsets"
+            rows={rows}
+            members={members.length}
+            first={{ title: 'Offsets', cell: ({ act }) => acts[act] }}
+          />
+        )
+      }
+    </Loaded>
+  )
+}
+
+export function DeletedGroups({ existing }: { readonly existing: ReadonlySet<string> }) {
+  const { data = [] } = useResource<KeptOffsetsRow[]>('kept-offsets', { everyMs: 0 })
+  const deleted = data.filter(({ act, group }) => act === 'delete' && !existing.has(group))
+  const newest = deleted.filter((row) => deleted.find(({ group }) => group === row.group) === row)
+  if (newest.length === 0) return null
+  return (
+    <Section title="Deleted groups" summary="Their offsets are kept for a day.">
+      <KeptTable
+        label="Deleted groups"
+        rows={newest}
+        members={0}
+        first={{ title: 'Group', cell: ({ group }) => <Text value={group} /> }}
+      />
+    </Section>
+  )
+}
+
+interface KeptTableProps {
+  readonly label: string
+  readonly rows: readonly KeptOffsetsRow[]
+  readonly members: number
+  readonly first: Column<KeptOffsetsRow>
+}
+
+function KeptTable({ label, rows, members, first }: KeptTableProps) {
+  const chosen = useSignal<KeptOffsetsRow | undefined>(undefined)
+  const columns: readonly Column<KeptOffsetsRow>[] = [
+    first,
+    { title: 'When', cell: ({ atMs }) => <Time ms={atMs} /> },
+    { title: 'By', cell: ({ principal }) => <Text value={principal} /> },
+    { title: 'Partitions', kind: 'number', cell: ({ partitions }) => countText(partitions) },
+    {
+      title: 'Actions',
+      kind: 'actions',
+      cell: (row) => (
+        <Button small changes denied={row.denied} onClick={() => (chosen.value = row)}>
+          Put back
+        </Button>
+      )
+    }
+  ]
+  const kept = chosen.value
+  return (
+    <>
+      <Table label={label} columns={columns} rows={rows} rowKey={({ id }) => id} />
+      {kept && (
+        <MoveDialog
+          title={`Put back the offsets of ${kept.group}`}
+          act="Put offsets back"
+          group={kept.group}
+          members={members}
+          question={{ kept: kept.id }}
+          onClose={() => (chosen.value = undefined)}
+        >
+          <p>
+            The group goes back to where it was at <Time ms={kept.atMs} />.
+          </p>
+        </MoveDialog>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,58 @@
+import type { GroupAnswer, GroupMemberRow } from '@gregor/console-api/answers'
+import { Ago, type Column, countText, Empty, Table, Text } from '../../ui/index.ts'
+import { Dash } from './words.tsx'
+
+export function Members({ group }: { readonly group: GroupAnswer }) {
+  const lags = new Map<string | null, bigint>()
+  for (const { member, lag } of group.partitions) lags.set(member, (lags.get(member) ?? 0n) + BigInt(lag ?? 0))
+  const lagOf = ({ id }: GroupMemberRow): bigint => lags.get(id) ?? 0n
+  const columns: readonly Column<GroupMemberRow>[] = [
+    { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Client {...member} /> },
+    { title: 'Host', sortBy: ({ host }) => host, cell: ({ host }) => <Text value={host} /> },
+    { title: 'Partitions', cell: (member) => <Assignment {...member} /> },
+    {
+      title: 'Lag in records',
+      kind: 'number',
+      sortBy: (member) => Number(lagOf(member)),
+      cell: (member) => countText(lagOf(member))
+    },
+    {
+      title: 'Last heartbeat',
+      kind: 'number',
+      cell: ({ heardAtMs }) => (heardAtMs === null ? <Dash /> : <Ago ms={heardAtMs} />)
+    }
+  ]
+  const empty = <Empty title="No members">A consumer is a member while it subscribes with this group's id.</Empty>
+  return <Table label="Members" columns={columns} rows={group.members} rowKey={({ id }) => id} empty={empty} />
+}
+
+function Client({ id, clientId, instanceId }: GroupMemberRow) {
+  return (
+    <>
+      <strong>
+        <Text value={clientId} />
+      </strong>
+      {instanceId !== null && (
+        <small>
+          Instance <Text value={instanceId} />
+        </small>
+      )}
+      <small>
+        <Text value={id} />
+      </small>
+    </>
+  )
+}
+
+function Assignment({ assignment }: GroupMemberRow) {
+  if (assignment.length === 0) return <span class="muted">None</span>
+  return (
+    <>
+      {assignment.map(({ topic, partitions }) => (
+        <p key={topic}>
+          <Text value={topic} /> <span class="muted">{partitions.toSorted((a, b) => a - b).join(', ')}</span>
+        </p>
+      ))}
+    </>
+  )
+}

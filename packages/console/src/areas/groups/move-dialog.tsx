@@ -1,0 +1,127 @@
+import type { OffsetMove, OffsetPreviewAnswer, OffsetsMovedAnswer, PreviewedMove } from '@gregor/console-api/answers'
+import type { ComponentChildren } from 'preact'
+import {
+  ActDialog,
+  api,
+  Badge,
+  Callout,
+  type Column,
+  countText,
+  notify,
+  plural,
+  Previewed,
+  Table,
+  Text,
+  Time,
+  usePreview,
+  withQuery
+} from '../../ui/index.ts'
+import { effectText, exactCommands, partitionName } from './offsets.ts'
+import { Count, Dash } from './words.tsx'
+
+export function applyMoves(group: string, moves: readonly OffsetMove[]): Promise<OffsetsMovedAnswer> {
+  const bare = moves.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
+  return api.post(withQuery('group/offsets', { id: group }), { moves: bare })
+}
+
+export function StopFirst({ members }: { readonly members: number }) {
+  if (members === 0) return null
+  return (
+    <Callout tone="warn">
+      <strong>Stop its consumers first.</strong> The group has {plural(members, 'member')}. You can leave this dialog
+      open until they are gone.
+    </Callout>
+  )
+}
+
+interface MoveDialogProps {
+  readonly title: string
+  readonly act: string
+  readonly group: string
+  readonly members: number
+  /** The body of the request for a preview; undefined while the form lacks something. */
+  readonly question: object | undefined
+  /** By default, one command for each partition. */
+  readonly command?: string
+  readonly onClose: () => void
+  readonly children: ComponentChildren
+}
+
+/** Shows where a move leads, and applies exactly what it shows. */
+export function MoveDialog({ group, members, question, command, children, ...dialog }: MoveDialogProps) {
+  // Members commit as they leave, so their number is a reason to ask again.
+  const preview = usePreview<OffsetPreviewAnswer>(
+    withQuery('group/preview', { id: group }),
+    question && { ...question, members }
+  )
+  const moves = preview.data?.moves ?? []
+  async function move(): Promise<void> {
+    const { undo } = await applyMoves(group, moves)
+    notify(`Group ${group} ${effectText(moves)}.`, { undo: () => applyMoves(group, undo), undoLabel: 'Put back' })
+  }
+  const isReady = preview.isCurrent && members === 0 && moves.some(({ from, to }) => from !== to)
+  return (
+    <ActDialog {...dialog} wide command={command ?? exactCommands(group, moves)} disabled={!isReady} onAct={move}>
+      <StopFirst members={members} />
+      {children}
+      <Previewed preview={preview} idle="Fill in the new position to see what changes.">
+        {() => <Moves moves={moves} />}
+      </Previewed>
+    </ActDialog>
+  )
+}
+
+const columns: readonly Column<PreviewedMove>[] = [
+  { title: 'Partition', cell: (move) => <Text value={partitionName(move)} /> },
+  { title: 'Old → new', cell: (move) => <Change {...move} /> },
+  { title: 'Next record', kind: 'wide', cell: ({ next }) => <Next next={next} /> }
+]
+
+function Moves({ moves }: OffsetPreviewAnswer) {
+  if (moves.length === 0) return <Callout>There are no offsets to move. Name a topic and a position in it.</Callout>
+  return (
+    <>
+      <Table label="Preview" columns={columns} rows={moves} rowKey={partitionName} pageSize={10} />
+      <p role="status">
+        <strong>The group {effectText(moves)}.</strong> <span class="muted">The old offsets are kept for a day.</span>
+      </p>
+    </>
+  )
+}
+
+function Change(move: PreviewedMove) {
+  const { from, to, wanted } = move
+  return (
+    <>
+      <span class="muted">
+        <Count value={from} /> →{' '}
+      </span>
+      <strong>
+        <Count value={to} />
+      </strong>
+      <small>
+        {effectText([move])}
+        {wanted !== null && `; ${countText(wanted)} is outside the log`}
+      </small>
+    </>
+  )
+}
+
+function Next({ next }: Pick<PreviewedMove, 'next'>) {
+  if (next === null) return <Dash />
+  if (next === 'end') return <span class="muted">The next that is written</span>
+  return (
+    <>
+      {next.value === null ? <Badge>null</Badge> : <Text mono value={next.value} />}
+      <small>
+        <Time ms={next.timestampMs} />
+        {next.key !== null && (
+          <>
+            {' '}
+            · key <Text value={next.key} />
+          </>
+        )}
+      </small>
+    </>
+  )
+}

@@ -1,0 +1,92 @@
+import type { GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import { bound, nowMs, Segments, TextField, timeText, timeZone, zoneText } from '../../ui/index.ts'
+import { MoveDialog } from './move-dialog.tsx'
+import { localToUtc, resetCommand } from './offsets.ts'
+
+type WayName = 'earliest' | 'latest' | 'time' | 'offset' | 'shift' | 'group'
+
+interface Way {
+  readonly words: string
+  readonly option: string
+  readonly field?: { readonly label: string; readonly hint?: string }
+}
+
+const ways: Readonly<Record<WayName, Way>> = {
+  earliest: { words: 'Earliest', option: '--to-earliest' },
+  latest: { words: 'Latest', option: '--to-latest' },
+  time: { words: 'Time', option: '--to-datetime', field: { label: 'First record from' } },
+  offset: { words: 'Offset', option: '--to-offset', field: { label: 'New offset' } },
+  shift: {
+    words: 'Shift',
+    option: '--shift-by',
+    field: { label: 'Shift by', hint: '1 skips a record, -100 goes back.' }
+  },
+  group: { words: 'Other group', option: '--from-group', field: { label: 'Copy from group' } }
+}
+const options = Object.entries(ways).map(([name, { words }]) => [name as WayName, words] as const)
+
+const hourMs = 3_600_000
+
+export function MoveOffsets(props: {
+  readonly group: GroupAnswer
+  readonly only?: GroupPartition
+  readonly onClose: () => void
+}) {
+  const { group, only, onClose } = props
+  const to = useSignal<WayName>('earliest')
+  const typed = useSignal('')
+  const topic = useSignal(only?.topic ?? '')
+  const partitions = useSignal(String(only?.partition ?? ''))
+  function choose(name: WayName): void {
+    to.value = name
+    typed.value = name === 'time' ? timeText(nowMs() - hourMs).slice(0, 16) : ''
+  }
+  const { option, field } = ways[to.value]
+  const position = positionOf(to.value, typed.value)
+  const scope = scopeOf(topic.value.trim(), partitions.value)
+  const isComplete = field === undefined || !['', '-'].includes(position)
+  return (
+    <MoveDialog
+      title={`Move the offsets of ${group.id}`}
+      act="Move offsets"
+      group={group.id}
+      members={group.members.length}
+      question={isComplete ? { to: to.value, [to.value]: position, topic: scope } : undefined}
+      command={resetCommand(group.id, scope, field === undefined ? [option] : [option, position])}
+      onClose={onClose}
+    >
+      <Segments label="Move to" options={options} value={to.value} onChange={choose} />
+      <div class="columns">
+        {field && (
+          <TextField
+            hint={to.value === 'time' && `In ${zoneText()}, unless you add a zone.`}
+            {...field}
+            {...bound(typed)}
+          />
+        )}
+        <TextField label="Topic" placeholder="All topics" suggestions={group.topics} {...bound(topic)} />
+        <TextField
+          label="Partitions"
+          placeholder="All, or as in 0, 2"
+          disabled={scope === undefined}
+          {...bound(partitions)}
+        />
+      </div>
+    </MoveDialog>
+  )
+}
+
+function positionOf(way: WayName, typed: string): string {
+  if (way === 'group') return typed
+  if (way === 'time') return timeZone.value === 'utc' ? typed.trim() : localToUtc(typed.trim())
+  // Offsets are shown with commas, and people copy them.
+  return typed.replaceAll(/[\s,+]/g, '')
+}
+
+/** As the command line names partitions: `orders:0,2`. */
+function scopeOf(topic: string, partitions: string): string | undefined {
+  if (topic === '') return undefined
+  const numbers = partitions.split(/[\s,]+/).filter((number) => number !== '')
+  return numbers.length === 0 ? topic : `${topic}:${numbers.join(',')}`
+}

@@ -1,0 +1,64 @@
+import type { OffsetMove } from '@gregor/console-api/answers'
+import { commandLine } from '../../ui/command-line.ts'
+import { plural } from '../../ui/units.ts'
+
+export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>
+  `${topic}-${partition}`
+
+/** What some moves do, as in `reads 5 records again and skips 1 record`. */
+export function effectText(moves: readonly OffsetMove[]): string {
+  const steps = moves.map(({ from, to }) => (from === null || to === null ? 0n : BigInt(to) - BigInt(from)))
+  const again = steps.reduce((sum, step) => (step < 0n ? sum - step : sum), 0n)
+  const skipped = steps.reduce((sum, step) => (step > 0n ? sum + step : sum), 0n)
+  const gained = moves.filter(({ from }) => from === null).length
+  const lost = moves.filter(({ to }) => to === null).length
+  const effects = [
+    again > 0n && `reads ${plural(again, 'record')} again`,
+    skipped > 0n && `skips ${plural(skipped, 'record')}`,
+    gained > 0 && `gets ${plural(gained, 'offset')}`,
+    lost > 0 && `loses ${plural(lost, 'offset')}`
+  ]
+  return effects.filter((effect) => effect !== false).join(' and ') || 'stays where it is'
+}
+
+/** The lines that set exactly these offsets. */
+export function exactCommands(group: string, moves: readonly OffsetMove[]): string {
+  return moves
+    .filter(({ from, to }) => from !== to)
+    .map(({ topic, partition, to }) =>
+      to === null
+        ? commandLine(
+            'kafka-consumer-groups.sh',
+            '--bootstrap-server',
+            'BROKER:9092',
+            '--delete-offsets',
+            '--group',
+            group,
+            '--topic',
+            `${topic}:${partition}`
+          )
+        : resetCommand(group, `${topic}:${partition}`, ['--to-offset', to])
+    )
+    .join('\n')
+}
+
+export function resetCommand(group: string, topic: string | undefined, target: readonly string[]): string {
+  const partitions = topic === undefined ? ['--all-topics'] : ['--topic', topic]
+  return commandLine(
+    'gregor',
+    'groups',
+    'reset-offsets',
+    ...partitions,
+    ...target,
+    '--execute',
+    group.startsWith('-') && '--',
+    group
+  )
+}
+
+/** The broker takes a time without a zone as UTC, so one that is meant as local time is turned into that. */
+export function localToUtc(text: string): string {
+  const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?$/i.exec(text) ?? []
+  const local = new Date(`${date}T${time}`)
+  return date === undefined || Number.isNaN(local.getTime()) ? text : local.toISOString()
+}

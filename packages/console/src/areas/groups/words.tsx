@@ -1,0 +1,50 @@
+import { countText, durationText, Status, type Tone } from '../../ui/index.ts'
+
+const states: Readonly<Record<string, readonly [Tone, string]>> = {
+  Stable: ['ok', 'Stable'],
+  Empty: ['neutral', 'No members'],
+  PreparingRebalance: ['info', 'Rebalancing'],
+  CompletingRebalance: ['info', 'Rebalancing'],
+  Assigning: ['info', 'Assigning'],
+  Reconciling: ['info', 'Reconciling']
+}
+
+export function GroupState({ state }: { readonly state: string }) {
+  const [tone, words] = states[state] ?? ['neutral', state]
+  return <Status tone={tone}>{words}</Status>
+}
+
+export const Dash = () => <span class="muted">–</span>
+
+export function Count({ value }: { readonly value: string | null }) {
+  return value === null ? <Dash /> : <>{countText(value)}</>
+}
+
+interface BehindProps {
+  readonly lag: string | null
+  readonly lagSeconds: number | null
+  readonly isPartial?: boolean
+}
+
+/** The age of the oldest unread record. */
+export function Behind({ lag, lagSeconds, isPartial = false }: BehindProps) {
+  if (lag === null) return <Dash />
+  if (lagSeconds === null || (lagSeconds === 0 && isPartial)) return <span class="muted">Unknown</span>
+  if (lagSeconds === 0) return <span class="muted">{lag === '0' ? 'Up to date' : 'Under 1 s'}</span>
+  return <>{`${isPartial ? 'At least ' : ''}${durationText(lagSeconds * 1000)}`}</>
+}
+
+export const lagColumns = [
+  {
+    title: 'Lag in records',
+    kind: 'number',
+    cell: ({ lag }: BehindProps) => <Count value={lag} />,
+    sortBy: ({ lag }: BehindProps) => Number(lag ?? -1)
+  },
+  {
+    title: 'Behind by',
+    kind: 'number',
+    cell: (row: BehindProps) => <Behind {...row} />,
+    sortBy: ({ lagSeconds }: BehindProps) => lagSeconds ?? -1
+  }
+] as const

@@ -1,0 +1,62 @@
+import { useSignal } from '@preact/signals'
+import { ActDialog, api, bound, notify, path, Select, withQuery } from '../../ui/index.ts'
+import { curl } from './words.tsx'
+
+const inherited = 'Default'
+const meanings: Readonly<Record<string, string>> = {
+  [inherited]: 'The subject follows the default of the registry.',
+  BACKWARD: 'A new version can read the records of the one before. Update consumers first.',
+  BACKWARD_TRANSITIVE: 'A new version can read the records of all earlier ones. Update consumers first.',
+  FORWARD: 'The version before can read the records of a new one. Update producers first.',
+  FORWARD_TRANSITIVE: 'All earlier versions can read the records of a new one. Update producers first.',
+  FULL: "A new version and the one before can read each other's records. Update in any order.",
+  FULL_TRANSITIVE: "All versions can read each other's records. Update in any order.",
+  NONE: 'Nothing is checked. A new version may break every consumer.'
+}
+
+/** Without a subject, it changes the default of the registry. */
+export function ChangeLevel({
+  subject,
+  own,
+  onClose
+}: {
+  readonly subject?: string
+  readonly own: string | null
+  readonly onClose: () => void
+}) {
+  const before = own ?? inherited
+  const chosen = useSignal(before)
+  const title = subject === undefined ? 'Default compatibility' : `Compatibility of ${subject}`
+  const options = Object.keys(meanings)
+    .filter((level) => subject !== undefined || level !== inherited)
+    .map((level) => [level, level] as const)
+  const set = (level: string) =>
+    api.put(withQuery('subject/level', { subject }), { level: level === inherited ? null : level })
+  async function change(): Promise<void> {
+    await set(chosen.value)
+    notify(`${title}: ${before} → ${chosen.value}.`, { undo: () => set(before) })
+  }
+  const address = subject === undefined ? 'config' : path`config/${subject}`
+  const command =
+    chosen.value === inherited ? curl('DELETE', address) : curl('PUT', address, { compatibility: chosen.value })
+  return (
+    <ActDialog
+      title={title}
+      act="Change level"
+      disabled={chosen.value === before}
+      command={command}
+      onAct={change}
+      onClose={onClose}
+    >
+      <Select label="Level" options={options} hint={meanings[chosen.value]} {...bound(chosen)} />
+      <p>
+        {chosen.value !== before && (
+          <strong>
+            {before} → {chosen.value}.{' '}
+          </strong>
+        )}
+        The level applies to versions that are registered from now on.
+      </p>
+    </ActDialog>
+  )
+}

@@ -1,0 +1,44 @@
+import type { SchemaText } from '@gregor/console-api/answers'
+import { diffArrays } from 'diff'
+import { plural } from '../../ui/units.ts'
+
+export interface ChangedLine {
+  readonly kind: 'same' | 'added' | 'removed' | 'folded'
+  readonly text: string
+}
+
+type Compared = Pick<SchemaText, 'schema' | 'references'>
+
+const contextLines = 8
+/** The work grows with the square of this. Beyond it, the whole schema counts as replaced. */
+const maxEditLength = 1000
+
+/** The lines of two schemas in one list, with long runs of equal lines folded. */
+export function changedLines(before: Compared, after: Compared): ChangedLine[] {
+  const [older, newer] = [linesOf(before), linesOf(after)]
+  const changes = diffArrays(older, newer, { maxEditLength, comparator: isSame })
+  if (changes === undefined) return [...marked('removed', older), ...marked('added', newer)]
+  return changes.flatMap(({ added, removed, value }) =>
+    added || removed ? marked(added ? 'added' : 'removed', value) : folded(value)
+  )
+}
+
+/** Two versions may differ in their references alone. */
+function linesOf({ schema, references }: Compared): string[] {
+  const notes = references.map(({ name, subject, version }) => `// ${name} is version ${version} of ${subject}`)
+  return [...notes, ...schema.trimEnd().split(/\r?\n/)]
+}
+
+/** In JSON, a line gets a comma when another is added after it. */
+const isSame = (a: string, b: string): boolean => a === b || a === `${b},` || b === `${a},`
+
+const marked = (kind: ChangedLine['kind'], texts: readonly string[]): ChangedLine[] =>
+  texts.map((text) => ({ kind, text }))
+
+function folded(texts: readonly string[]): ChangedLine[] {
+  const lines = marked('same', texts)
+  const hidden = lines.length - 2 * contextLines
+  return hidden < contextLines
+    ? lines
+    : lines.toSpliced(contextLines, hidden, { kind: 'folded', text: `… ${plural(hidden, 'equal line')}` })
+}

@@ -1,0 +1,104 @@
+import type { SubjectRow, SubjectsAnswer, SubjectVersion } from '@gregor/console-api/answers'
+import {
+  Badge,
+  type Column,
+  Command,
+  DialogButton,
+  Empty,
+  Facts,
+  Loaded,
+  Page,
+  path,
+  query,
+  SearchedTable,
+  Text,
+  useResource,
+  useSettled
+} from '../../ui/index.ts'
+import { ChangeLevel } from './change-level.tsx'
+import { Register } from './register.tsx'
+import { typeNames, VersionLinks } from './words.tsx'
+
+const columns: readonly Column<SubjectRow>[] = [
+  {
+    title: 'Subject',
+    sortBy: ({ subject }) => subject,
+    cell: ({ subject, deleted }) => (
+      <>
+        <a href={path`#/schemas/${subject}`}>
+          <Text value={subject} />
+        </a>{' '}
+        {deleted && <Badge tone="warn">deleted</Badge>}
+      </>
+    )
+  },
+  {
+    title: 'Type',
+    sortBy: ({ schemaType }) => schemaType,
+    cell: ({ schemaType }) => <Badge>{typeNames[schemaType]}</Badge>
+  },
+  { title: 'Compatibility', sortBy: ({ level }) => level, cell: ({ level }) => <Text mono value={level} /> },
+  { title: 'Latest version', kind: 'number', sortBy: ({ version }) => version, cell: ({ version }) => version },
+  { title: 'Id', kind: 'number', sortBy: ({ id }) => id, cell: ({ id }) => id }
+]
+
+export function SubjectList() {
+  const resource = useResource<SubjectsAnswer>('subjects', { everyMs: 10_000 })
+  const { data } = resource
+  const actions = data && (
+    <>
+      <DialogButton
+        changes
+        denied={data.denied.configure}
+        dialog={(close) => <ChangeLevel own={data.level} onClose={close} />}
+      >
+        Default compatibility
+      </DialogButton>
+      <DialogButton changes kind="primary" icon="plus" dialog={(close) => <Register onClose={close} />}>
+        Register schema
+      </DialogButton>
+    </>
+  )
+  return (
+    <Page title="Schemas" summary="What records look like, and how that may change." actions={actions}>
+      <Loaded resource={resource}>
+        {(answer) => (answer.subjects.length === 0 ? <NoSubjects {...answer} /> : <Subjects {...answer} />)}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Subjects({ subjects }: SubjectsAnswer) {
+  // A record may carry the id of an old version, which the list does not show.
+  const id = useSettled(/^\d{1,9}$/.exec(query.value.get('search')?.trim() ?? '')?.[0])
+  const { data: places = [] } = useResource<SubjectVersion[]>(id && path`schema-ids/${id}`, { everyMs: 0 })
+  const words = ({ subject }: SubjectRow): string[] =>
+    places.some((place) => place.subject === subject) ? [subject, id!] : [subject]
+  const rows = subjects.toSorted((a, b) => Number(a.deleted) - Number(b.deleted))
+  return (
+    <>
+      <SearchedTable
+        label="Subjects"
+        noun="subject"
+        hint="Find a subject or id"
+        columns={columns}
+        rows={rows}
+        rowKey={({ subject }) => subject}
+        words={words}
+      />
+      {places.length > 0 && <Facts list facts={{ [`The schema with id ${id}`]: <VersionLinks versions={places} /> }} />}
+    </>
+  )
+}
+
+function NoSubjects({ isFiltered }: SubjectsAnswer) {
+  return (
+    <Empty title={isFiltered ? 'No schemas that you may see' : 'No schemas yet'}>
+      {isFiltered && <p>You see a subject if you have the right Describe on its topic.</p>}
+      <p>
+        Register one here, or give your serializers this setting. They register their schemas with the first record.
+      </p>
+      <Command line={`schema.registry.url=${new URL('..', location.href).href.slice(0, -1)}`} />
+    </Empty>
+  )
+}

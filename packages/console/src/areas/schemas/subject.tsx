@@ -1,0 +1,97 @@
+import type { SubjectAnswer } from '@gregor/console-api/answers'
+import {
+  Callout,
+  DialogButton,
+  Facts,
+  Loaded,
+  Page,
+  type PageProps,
+  path,
+  Text,
+  useResource,
+  withQuery
+} from '../../ui/index.ts'
+import { ChangeLevel } from './change-level.tsx'
+import { DeleteSchema } from './delete-schema.tsx'
+import { Register } from './register.tsx'
+import { Version } from './version.tsx'
+import { typeNames } from './words.tsx'
+
+export function Subject({ params: { subject } }: PageProps<'subject'>) {
+  const resource = useResource<SubjectAnswer>(withQuery('subject', { subject }), { everyMs: 10_000 })
+  const { data } = resource
+  return (
+    <Page title={subject} parent={{ label: 'Schemas', href: '#/schemas' }} actions={data && <Actions {...data} />}>
+      <Loaded resource={resource}>
+        {(answer) => (
+          <>
+            <Summary {...answer} />
+            <Version of={answer} />
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectAnswer) {
+  return (
+    <>
+      <DialogButton
+        changes
+        denied={denied.configure}
+        dialog={(close) => <ChangeLevel subject={subject} own={ownLevel} onClose={close} />}
+      >
+        Compatibility
+      </DialogButton>
+      <DialogButton
+        changes
+        kind="danger"
+        denied={denied.delete}
+        dialog={(close) => <DeleteSchema subject={subject} permanent={deleted} isAll onClose={close} />}
+      >
+        {deleted ? 'Purge subject' : 'Delete subject'}
+      </DialogButton>
+      <DialogButton
+        changes
+        kind="primary"
+        icon="plus"
+        denied={denied.register}
+        dialog={(close) => <Register after={latest} onClose={close} />}
+      >
+        New version
+      </DialogButton>
+    </>
+  )
+}
+
+function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectAnswer) {
+  return (
+    <>
+      {deleted && (
+        <Callout tone="warn">
+          <strong>This subject is deleted.</strong> Its ids still work, so old records stay readable. “New version”
+          brings it back.
+        </Callout>
+      )}
+      <Facts
+        facts={{
+          Type: typeNames[latest.schemaType],
+          'Latest version': latest.version,
+          Compatibility: (
+            <>
+              {level} {ownLevel === null && <small>default</small>}
+            </>
+          ),
+          Mode: mode === 'READWRITE' ? undefined : mode,
+          Topic:
+            topic === null ? undefined : (
+              <a href={path`#/topics/${topic}`}>
+                <Text value={topic} />
+              </a>
+            )
+        }}
+      />
+    </>
+  )
+}

@@ -1,0 +1,108 @@
+import type { SchemaVersionAnswer, SubjectAnswer } from '@gregor/console-api/answers'
+import {
+  CopyButton,
+  DialogButton,
+  Facts,
+  Loaded,
+  query,
+  type Resource,
+  Select,
+  setQuery,
+  TextBlock,
+  useResource,
+  withQuery
+} from '../../ui/index.ts'
+import { DeleteSchema } from './delete-schema.tsx'
+import { Diff } from './diff.tsx'
+import { VersionLinks } from './words.tsx'
+
+function useVersion(subject: string, version: number | undefined): Resource<SchemaVersionAnswer> {
+  return useResource(version === undefined ? undefined : withQuery('subject/version', { subject, version }), {
+    everyMs: 0
+  })
+}
+
+/** One version of a subject, alone or compared with another. The address names both. */
+export function Version({ of: { subject, versions, latest, denied } }: { readonly of: SubjectAnswer }) {
+  const find = (number: unknown) => versions.find(({ version }) => version === Number(number))
+  const shown = find(query.value.get('version')) ?? find(latest.version)!
+  const others = versions.filter((other) => other !== shown)
+  const compared = others.find((other) => other === find(query.value.get('against')))
+  const resource = useVersion(subject, shown.version)
+  const against = useVersion(subject, compared?.version)
+  return (
+    <>
+      <div class="toolbar">
+        <Select
+          label="Version"
+          options={optionsOf(versions)}
+          value={String(shown.version)}
+          onChange={(version) => setQuery({ version })}
+        />
+        <Select
+          label="Compare with"
+          disabled={others.length === 0}
+          options={[['', 'Nothing'], ...optionsOf(others)]}
+          value={String(compared?.version ?? '')}
+          onChange={(version) => setQuery({ against: version || undefined })}
+        />
+        <div class="row push">
+          {resource.data && <CopyButton label="Copy schema" text={resource.data.schema} />}
+          <DialogButton
+            small
+            changes
+            denied={denied.delete}
+            dialog={(close) => (
+              <DeleteSchema
+                subject={subject}
+                version={shown.version}
+                permanent={shown.deleted}
+                isAll={others.length === 0}
+                onClose={close}
+              />
+            )}
+          >
+            {shown.deleted ? 'Purge' : 'Delete'} version {shown.version}
+          </DialogButton>
+        </div>
+      </div>
+      <Loaded resource={resource}>
+        {(version) => (
+          <>
+            <Relations {...version} />
+            {compared === undefined ? (
+              <TextBlock label="Schema" value={version.schema} />
+            ) : (
+              <Loaded resource={against}>{(other) => <Diff before={other} after={version} />}</Loaded>
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  )
+}
+
+function optionsOf(versions: SubjectAnswer['versions']): (readonly [string, string])[] {
+  return versions
+    .toReversed()
+    .map(({ version, deleted }) => [String(version), `Version ${version}${deleted ? ', deleted' : ''}`])
+}
+
+function Relations({ id, guid, references, referencedBy, sameAs }: SchemaVersionAnswer) {
+  const links = (versions: typeof sameAs) => (versions.length === 0 ? undefined : <VersionLinks versions={versions} />)
+  return (
+    <Facts
+      list
+      facts={{
+        Id: (
+          <>
+            <strong>{id}</strong> {guid !== undefined && <small>GUID {guid}</small>}
+          </>
+        ),
+        'Same id in': links(sameAs),
+        'Refers to': links(references),
+        'Referenced by': links(referencedBy) ?? 'No other schema'
+      }}
+    />
+  )
+}

@@ -1,0 +1,49 @@
+import type { TransactionRow } from '@gregor/console-api/answers'
+import { ActDialog, api, Callout, commandLine, notify } from '../../ui/index.ts'
+import { Holds, transactionName } from './holds.tsx'
+
+export function Abort({
+  transaction,
+  onClose
+}: {
+  readonly transaction: TransactionRow
+  readonly onClose: () => void
+}) {
+  const { id, startMs, holds } = transaction
+  const name = transactionName(transaction)
+  async function abort(): Promise<void> {
+    await api.post('transactions/abort', id === null ? holds[0] : { id, startMs })
+    notify(`Aborted ${name}. Its readers go on.`)
+  }
+  return (
+    <ActDialog
+      title={`Abort ${name}`}
+      act="Abort for ever"
+      danger
+      command={commandOf(transaction)}
+      onAct={abort}
+      onClose={onClose}
+    >
+      <div class="card">
+        <Holds holds={holds} />
+      </div>
+      <p>
+        Readers with <code>read_committed</code> go on, and never see the records of this transaction. This cannot be
+        undone.
+      </p>
+      <Callout tone={id === null ? 'info' : 'warn'}>
+        {id === null
+          ? 'No coordinator knows this transaction, so only an abort ends it.'
+          : 'If the producer still runs, it is fenced: its next request fails, and it has to start again.'}
+      </Callout>
+    </ActDialog>
+  )
+}
+
+function commandOf({ id, holds: [hold] }: TransactionRow): string {
+  const act =
+    id === null
+      ? ['abort', '--topic', hold?.topic, '--partition', hold?.partition, '--start-offset', hold?.offset]
+      : ['forceTerminateTransaction', '--transactionalId', id]
+  return commandLine('kafka-transactions.sh', '--bootstrap-server', 'BROKER:9092', ...act)
+}

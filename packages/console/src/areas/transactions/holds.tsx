@@ -1,0 +1,26 @@
+import type { TransactionRow } from '@gregor/console-api/answers'
+import { countText, path, plural, Text } from '../../ui/index.ts'
+
+const shownMax = 5
+
+export const transactionName = ({ id, producerId }: TransactionRow): string =>
+  id ?? `the transaction of producer ${producerId}`
+
+export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
+  if (holds.length === 0) return <span class="muted">It has no records in the topics that you may describe.</span>
+  return (
+    <>
+      {holds.slice(0, shownMax).map(({ topic, partition, offset, waiting }) => (
+        <p key={`${topic}-${partition}`}>
+          Readers of{' '}
+          <a href={path`#/topics/${topic}/partitions`}>
+            <Text value={`${topic}-${partition}`} />
+          </a>{' '}
+          wait at {countText(offset)}
+          <span class="muted"> · {plural(waiting, 'record')} held back</span>
+        </p>
+      ))}
+      {holds.length > shownMax && <small>and {plural(holds.length - shownMax, 'more partition')}</small>}
+    </>
+  )
+}

@@ -1,0 +1,118 @@
+import type { TransactionRow, TransactionsAnswer } from '@gregor/console-api/answers'
+import { useSignal } from '@preact/signals'
+import {
+  Button,
+  type Column,
+  durationText,
+  Empty,
+  Loaded,
+  Page,
+  Status,
+  Table,
+  Text,
+  useResource
+} from '../../ui/index.ts'
+import { Incomplete } from '../groups/incomplete.tsx'
+import { NameLinks } from '../groups/name-links.tsx'
+import { Abort } from './abort.tsx'
+import { Holds, transactionName } from './holds.tsx'
+
+export function Transactions() {
+  const resource = useResource<TransactionsAnswer>('transactions')
+  // The dialog keeps the transaction that was chosen, also when its producer begins the next.
+  const aborted = useSignal<TransactionRow | undefined>(undefined)
+  const columns = columnsOf((row) => (aborted.value = row))
+  return (
+    <Page
+      title="Transactions"
+      summary={
+        <>
+          Those that are open, oldest first. Readers with <code>read_committed</code> wait until they end.
+        </>
+      }
+    >
+      <Loaded resource={resource}>
+        {({ transactions, missing, isFiltered }) => (
+          <>
+            <Incomplete reasons={missing} />
+            <Table
+              label="Open transactions"
+              columns={columns}
+              rows={transactions}
+              rowKey={keyOf}
+              empty={missing.length === 0 && <NoneOpen isFiltered={isFiltered} />}
+            />
+          </>
+        )}
+      </Loaded>
+      {aborted.value && <Abort transaction={aborted.value} onClose={() => (aborted.value = undefined)} />}
+    </Page>
+  )
+}
+
+const keyOf = ({ id, producerId, holds: [hold] }: TransactionRow): string =>
+  id === null ? `${producerId} ${hold?.topic} ${hold?.partition}` : producerId
+
+const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<TransactionRow>[] => [
+  {
+    title: 'Transaction',
+    cell: ({ id, producerId, producerEpoch }) => (
+      <>
+        <strong>
+          <Text value={id ?? 'No coordinator'} />
+        </strong>
+        <small>
+          Producer {producerId}, epoch {producerEpoch}
+        </small>
+      </>
+    )
+  },
+  { title: 'State', cell: (row) => <Age {...row} /> },
+  { title: 'Who waits', kind: 'wide', cell: ({ holds }) => <Holds holds={holds} /> },
+  { title: 'Groups', cell: ({ groups }) => <NameLinks area="groups" names={groups} /> },
+  {
+    title: 'Actions',
+    kind: 'actions',
+    cell: (row) => (
+      <Button
+        small
+        changes
+        kind="danger"
+        label={`Abort ${transactionName(row)}`}
+        denied={row.denied.abort}
+        off={row.state === 'Ongoing' ? undefined : 'It is ending already'}
+        onClick={() => abort(row)}
+      >
+        Abort
+      </Button>
+    )
+  }
+]
+
+function Age(row: TransactionRow) {
+  return (
+    <>
+      <Status tone={row.hanging ? 'warn' : 'neutral'}>
+        {row.hanging ? 'Hanging' : 'Open'} for {durationText(row.ageMs)}
+      </Status>
+      <small>{outlook(row)}</small>
+    </>
+  )
+}
+
+function outlook({ state, ageMs, timeoutMs }: TransactionRow): string {
+  if (timeoutMs === null) return 'Never ends by itself'
+  if (state !== 'Ongoing') return state === 'PrepareCommit' ? 'Being committed' : 'Being aborted'
+  return ageMs < timeoutMs ? `Times out in ${durationText(timeoutMs - ageMs)}` : 'Times out now'
+}
+
+function NoneOpen({ isFiltered }: Pick<TransactionsAnswer, 'isFiltered'>) {
+  return (
+    <Empty title={isFiltered ? 'No open transactions that you may see' : 'No transaction is open'}>
+      {isFiltered && <p>You see a transaction if you have the right Describe on its transactional id.</p>}
+      <p>
+        A producer with a <code>transactional.id</code> appears here from its first record until it commits.
+      </p>
+    </Empty>
+  )
+}

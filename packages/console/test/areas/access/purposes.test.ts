@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals'
+import { aclsFor, type GrantForm, needs } from '../../../src/areas/access/purposes.ts'
+import { aclCommands, rulesOf, ruleText } from '../../../src/areas/access/rules.ts'
+
+const form = (names: GrantForm['names']): GrantForm => ({ who: 'alice', names, host: '', deny: false })
+
+test('a star at the end is a prefix, and a star alone is everything', () => {
+  const acls = aclsFor(needs.reads, form({ topic: 'shop.*', group: '*' }))
+  expect(rulesOf(acls).map(ruleText)).toEqual([
+    'Allow User:alice: Read on all groups',
+    'Allow User:alice: Read on topics that begin with shop.'
+  ])
+  expect(aclCommands('add', acls)).toEqual([
+    "gregor acls add User:alice Read --group '*'",
+    'gregor acls add User:alice Read --topic shop. --prefix'
+  ])
+})
+
+test('nothing is granted while a needed name is missing', () => {
+  expect(aclsFor(needs.transactional, form({ topic: 'orders' }))).toEqual([])
+  expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
+})
+
+test('what was typed for another purpose grants nothing', () => {
+  expect(aclsFor(needs.writes, form({ topic: 'orders', group: 'billing' }))).toMatchObject([
+    { operation: 'Write', name: 'orders' }
+  ])
+})

@@ -1,0 +1,51 @@
+import type { GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import { expect, test } from '@jest/globals'
+import { diagnose } from '../../../src/areas/groups/diagnose.ts'
+
+const nowMs = 3_600_000
+const reading: GroupPartition = {
+  topic: 'orders',
+  partition: 0,
+  committed: '5',
+  end: '9',
+  heldAt: null,
+  lag: '4',
+  lagSeconds: 1,
+  expired: null,
+  member: 'a'
+}
+const member = { id: 'a', clientId: 'a', host: '10.0.0.1', instanceId: null, assignment: [], heardAtMs: nowMs }
+
+function told(partition: Partial<GroupPartition>, group: Partial<GroupAnswer> = {}): string[] {
+  const observed = { lag: '4', partitions: [{ ...reading, ...partition }], members: [member], history: null, ...group }
+  return diagnose(observed, nowMs).map(({ text }) => text)
+}
+
+function leaves(count: number, agoMs: number): GroupAnswer['history'] {
+  const event = {
+    atMs: nowMs - agoMs,
+    what: 'left',
+    epoch: 1,
+    detail: 'session timed out',
+    clientId: 'a',
+    host: null,
+    had: []
+  }
+  return { sinceMs: 0, events: Array.from({ length: count }, () => event) }
+}
+
+test('a group that reads, or has nothing to read, needs no explanation', () => {
+  expect(told({ heldAt: '8' }, { history: leaves(9, 700_000) })).toEqual([])
+  expect(told({ lag: '0', member: null }, { lag: '0', members: [] })).toEqual([])
+})
+
+test.each<[string, Partial<GroupPartition>, Partial<GroupAnswer>]>([
+  ['missed 3 records of orders-0', { expired: '3' }, {}],
+  ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
+  ['No member has orders-0', { member: null }, {}],
+  ['waits for it in orders-0', { heldAt: '5' }, {}],
+  ['went 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],
+  ['5 times in 10 min', {}, { history: leaves(5, 1000) }]
+])('it tells: %s', (words, partition, group) => {
+  expect(told(partition, group)).toEqual([expect.stringContaining(words)])
+})

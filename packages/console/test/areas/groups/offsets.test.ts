@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals'
+import { effectText, localToUtc, resetCommand } from '../../../src/areas/groups/offsets.ts'
+
+const move = (from: string | null, to: string | null) => ({ topic: 'orders', partition: 0, from, to })
+
+test('steps back and forward do not cancel out, and large offsets are exact', () => {
+  expect(effectText([move('5', '0'), move('9007199254740992', '9007199254740993')])).toBe(
+    'reads 5 records again and skips 1 record'
+  )
+  expect(effectText([move(null, '0'), move('3', null)])).toBe('gets 1 offset and loses 1 offset')
+  expect(effectText([move('5', '5')])).toBe('stays where it is')
+})
+
+test('a group whose name looks like an option stays a name', () => {
+  expect(resetCommand('--help', undefined, ['--to-latest'])).toBe(
+    'gregor groups reset-offsets --all-topics --to-latest --execute -- --help'
+  )
+})
+
+test('only a time without a zone is taken as local', () => {
+  expect(localToUtc('2026-03-01 14:05')).toBe(new Date(2026, 2, 1, 14, 5).toISOString())
+  expect(localToUtc('2026-03-01')).toBe(new Date(2026, 2, 1).toISOString())
+  for (const text of ['2026-03-01T14:05+02:00', '1772373900000', 'noon']) expect(localToUtc(text)).toBe(text)
+})

@@ -1,0 +1,26 @@
+import { expect, test } from '@jest/globals'
+import { changedLines } from '../../../src/areas/schemas/changed-lines.ts'
+
+const schemaOf = (lines: readonly string[]) => ({ schema: lines.join('\n'), references: [] })
+
+test('the comma before a new field is no change', () => {
+  expect(changedLines(schemaOf(['a']), schemaOf(['a,', 'b']))).toEqual([
+    { kind: 'same', text: 'a,' },
+    { kind: 'added', text: 'b' }
+  ])
+})
+
+test('a long run of equal lines is folded', () => {
+  const equal = Array.from({ length: 100 }, (_, index) => String(index))
+  const lines = changedLines(schemaOf([...equal, 'old']), schemaOf([...equal, 'new']))
+  expect(lines.filter(({ kind }) => kind !== 'same').map(({ text }) => text)).toEqual([
+    '… 84 equal lines',
+    'old',
+    'new'
+  ])
+})
+
+test('another version of a reference is a change', () => {
+  const referring = (version: number) => ({ schema: 'a', references: [{ name: 'Money', subject: 'money', version }] })
+  expect(changedLines(referring(1), referring(2)).map(({ kind }) => kind)).toEqual(['removed', 'added', 'same'])
+})
