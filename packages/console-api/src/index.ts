@@ -1,10 +1,13 @@
 import type { Route } from '@gregor/http'
 import { accessRoutes } from './access/index.ts'
 import { brokersRoutes } from './brokers/index.ts'
+import { configsRoutes } from './configs/index.ts'
 import { groupsRoutes } from './groups/index.ts'
 import { movesRoutes } from './moves/index.ts'
 import { overviewRoutes } from './overview/index.ts'
 import { quorumRoutes } from './quorum/index.ts'
+import { recordsRoutes } from './records/index.ts'
+import { topicsRoutes } from './topics/index.ts'
 import { transactionsRoutes } from './transactions/index.ts'
 import { vitalsRoutes } from './vitals/index.ts'
 import type { LocalNode } from './vitals/vitals.ts'
@@ -17,6 +20,9 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...brokersRoutes(local),
   ...quorumRoutes(local),
   ...movesRoutes,
+  ...topicsRoutes(local),
+  ...recordsRoutes,
+  ...configsRoutes,
   ...groupsRoutes,
   ...transactionsRoutes,
   ...accessRoutes

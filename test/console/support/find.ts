@@ -5,13 +5,13 @@ type Place = Page | Locator
 type Name = string | RegExp
 
 export const button = (place: Place, name: Name): Locator => place.getByRole('button', { name, exact: true })
+export const field = (place: Place, label: Name): Locator => place.getByLabel(label, { exact: true })
 
 /** These work by keyboard alone. */
 export const press = (place: Place, name: Name): Promise<void> => pressOn(button(place, name))
 export const follow = (place: Place, name: Name): Promise<void> =>
   pressOn(place.getByRole('link', { name, exact: true }).first())
-export const enter = (place: Place, label: Name, text: string): Promise<void> =>
-  typeInto(place.getByLabel(label, { exact: true }), text)
+export const enter = (place: Place, label: Name, text: string): Promise<void> => typeInto(field(place, label), text)
 export const chooseNext = (place: Place): Promise<void> =>
   pressOn(place.getByRole('radio', { checked: true }), 'ArrowRight')
 

@@ -1,5 +1,6 @@
+import { ErrorCode } from '@gregor/protocol'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
-import { checked } from '../../client/checked.ts'
+import { answerText, checked } from '../../client/checked.ts'
 import { CommandError } from '../../faults.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
@@ -31,10 +32,31 @@ export async function alterConfigs(session: Session, resource: Resource, change:
 
 /** Changes all configs or none. Resolves with the broker's message, for example that a key has no effect. */
 export async function applyConfigs(
-  { cluster }: Session,
+  session: Session,
   resource: Resource,
   change: ConfigChange
 ): Promise<string | undefined> {
+  const { errorCode, errorMessage } = await requestChange(session, resource, change)
+  checked(errorCode, `the configs of ${resourceText(resource)} were not changed`, errorMessage)
+  return errorMessage ?? undefined
+}
+
+/** What the broker would say to a change. */
+export async function checkConfigs(
+  session: Session,
+  resource: Resource,
+  change: ConfigChange
+): Promise<{ readonly refusal?: string; readonly warning?: string }> {
+  const { errorCode, errorMessage } = await requestChange(session, resource, { ...change, validateOnly: true })
+  if (errorCode !== ErrorCode.NONE) return { refusal: errorMessage ?? answerText(errorCode) }
+  return errorMessage === null ? {} : { warning: errorMessage }
+}
+
+async function requestChange(
+  { cluster }: Session,
+  resource: Resource,
+  change: ConfigChange
+): Promise<{ readonly errorCode: number; readonly errorMessage: string | null }> {
   const connection = await connectionFor(cluster, resource)
   const configs = [
     ...Object.entries(change.set).map(([name, value]) => ({ name, configOperation: operation.set, value })),
@@ -46,6 +68,5 @@ export async function applyConfigs(
   })
   const answer = responses[0]
   if (answer === undefined) throw new CommandError(`${resourceText(resource)}: the broker did not report a result`)
-  checked(answer.errorCode, `the configs of ${resourceText(resource)} were not changed`, answer.errorMessage)
-  return answer.errorMessage ?? undefined
+  return answer
 }

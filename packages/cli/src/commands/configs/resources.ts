@@ -37,6 +37,8 @@ const sources = {
 } as const
 type ConfigSource = (typeof sources)[keyof typeof sources] | 'unknown'
 
+export const sourceText = (code: number): ConfigSource => sources[code as keyof typeof sources] ?? 'unknown'
+
 /** The resource as requests name it. */
 export function requestName({ kind, name }: Resource): {
   readonly resourceType: number
@@ -89,7 +91,7 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   return {
     name: config.name,
     value: config.value,
-    source: sources[config.configSource as keyof typeof sources] ?? 'unknown',
+    source: sourceText(config.configSource),
     readOnly: config.readOnly,
     sensitive: config.isSensitive,
     ...(isIdle(config) && { withoutEffect: true })
@@ -98,5 +100,4 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
 
 /** By the words with which a broker documents such a key. */
 const isIdle = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
-  sources[configSource as keyof typeof sources] !== 'default' &&
-  /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')
+  sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

@@ -39,7 +39,9 @@ export async function createTopic({ cluster }: Session, name: string, options: C
   const created = topics[0]
   if (created === undefined) throw new CommandError(`topic ${name}: the broker did not report a result`)
   if (created.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
-    throw new CommandError(`topic ${name} already exists; \`gregor topics alter ${name}\` changes it`)
+    throw new CommandError(`topic ${name} already exists; \`gregor topics alter ${name}\` changes it`, {
+      errorCode: created.errorCode
+    })
   checked(created.errorCode, `topic ${name} was not created`, created.errorMessage)
   const dryRun = options.dryRun === true
   const { topicId: id, numPartitions: partitions, replicationFactor } = created

@@ -1,0 +1,30 @@
+import { json, type Route } from '@gregor/http'
+import { changeConfig, previewConfig } from './change.ts'
+import { listConfigs } from './describe.ts'
+
+const path = '/console/api/configs/{type}/{name}'
+
+export const configsRoutes: readonly Route[] = [
+  {
+    method: 'GET',
+    path,
+    doc: 'Lists the configs of a topic or broker with meaning, source and default.',
+    right: 'DescribeConfigs on the topic or the cluster',
+    handle: async (request) => json(await listConfigs(request))
+  },
+  {
+    method: 'POST',
+    path: `${path}/preview`,
+    doc: 'Tells what the change of a config would do.',
+    right: 'AlterConfigs on the topic or the cluster',
+    isReadOnly: true,
+    handle: async (request) => json(await previewConfig(request))
+  },
+  {
+    method: 'PATCH',
+    path,
+    doc: 'Sets or removes one config, unless it has changed meanwhile.',
+    right: 'AlterConfigs on the topic or the cluster',
+    handle: async (request) => json(await changeConfig(request))
+  }
+]

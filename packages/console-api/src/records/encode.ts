@@ -1,0 +1,19 @@
+import { err, ok, type Result } from '@gregor/base'
+import { parseJson } from '@gregor/schemas'
+import type { DraftEncoding } from './answers.ts'
+
+/** The bytes of what was typed, or what is wrong with it. `Buffer.from` alone would drop what it cannot read. */
+export function encodeText(text: string, encoding: Exclude<DraftEncoding, 'schema'>): Result<Buffer, string> {
+  if (encoding === 'text') return ok(Buffer.from(text))
+  if (encoding === 'json') {
+    const parsed = parseJson(text)
+    return parsed.ok ? ok(Buffer.from(text)) : err(`is not JSON: ${parsed.error}`)
+  }
+  const digits = text.replaceAll(/\s/g, '')
+  if (encoding === 'hex') {
+    const isHex = /^[\da-f]*$/i.test(digits) && digits.length % 2 === 0
+    return isHex ? ok(Buffer.from(digits, 'hex')) : err('is not hex. Type two digits for each byte, as in 00 1f a0.')
+  }
+  const isBase64 = /^[\w+/-]*={0,2}$/.test(digits) && digits.replaceAll('=', '').length % 4 !== 1
+  return isBase64 ? ok(Buffer.from(digits, 'base64')) : err('is not Base64.')
+}

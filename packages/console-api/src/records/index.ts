@@ -1,0 +1,72 @@
+import { json, type Route } from '@gregor/http'
+import { follow } from './follow.ts'
+import { jump } from './jump.ts'
+import { downloadRecord, showRecord } from './one-record.ts'
+import { resendRecords } from './resend.ts'
+import { search } from './search.ts'
+import { suggestSubjects, writeRecord } from './write.ts'
+
+const records = '/console/api/topics/{topic}/records'
+const right = 'Read on the topic'
+
+export const recordsRoutes: readonly Route[] = [
+  {
+    method: 'POST',
+    path: `${records}/range`,
+    doc: 'Finds the range of offsets that begins at an offset or a time, or that holds a key.',
+    right,
+    isReadOnly: true,
+    handle: async (request) => json(await jump(request))
+  },
+  {
+    method: 'POST',
+    path: `${records}/scan`,
+    doc: 'Streams the records of a range that pass a filter, within a budget of bytes.',
+    right,
+    isReadOnly: true,
+    handle: search
+  },
+  {
+    method: 'POST',
+    path: `${records}/tail`,
+    doc: 'Streams new records, at most 50 a second.',
+    right,
+    isReadOnly: true,
+    handle: follow
+  },
+  {
+    method: 'GET',
+    path: `${records}/{partition}/{offset}`,
+    doc: 'Shows one record as text.',
+    right,
+    handle: async (request) => json(await showRecord(request))
+  },
+  {
+    method: 'GET',
+    path: `${records}/{partition}/{offset}/bytes`,
+    doc: 'Downloads the key, the value or a header of a record.',
+    right,
+    handle: downloadRecord
+  },
+  {
+    method: 'POST',
+    path: records,
+    doc: 'Writes a record.',
+    right: 'Write on the topic',
+    handle: async (request) => json(await writeRecord(request))
+  },
+  {
+    method: 'POST',
+    path: `${records}/resend`,
+    doc: 'Writes records again, to this topic or another.',
+    right: 'Read on the topic, Write on the target',
+    handle: async (request) => json(await resendRecords(request))
+  },
+  {
+    method: 'GET',
+    path: '/console/api/subject-names',
+    doc: 'Suggests subjects whose names contain a text.',
+    right: 'Describe on the topic of each subject',
+    handle: async (request) => json(await suggestSubjects(request))
+  }
+]

@@ -1,0 +1,18 @@
+import { Gate } from '@gregor/base'
+import type { Part } from '@gregor/http'
+import { RecordThread } from '../io/record-thread.ts'
+import { Pace, Seats } from './limits.ts'
+
+/** What all readers of a broker share. */
+export interface Shared {
+  readonly thread: RecordThread
+  readonly pace: Pace
+  readonly seats: Seats
+  /** Limits the slices that are in memory. */
+  readonly slices: Gate
+}
+
+export const shared: Part<Shared> = {
+  open: () => ({ thread: new RecordThread(), pace: new Pace(), seats: new Seats(), slices: new Gate(4) }),
+  close: ({ thread }) => thread.close()
+}

@@ -1,0 +1,69 @@
+import type { BatchHeader } from '@gregor/protocol'
+import type { ScanOrder } from '../answers.ts'
+import type { Span } from './range.ts'
+
+/** One fetch asks for this much, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
+export const sliceBytes = 256 << 10
+
+/** Batches as they are stored. */
+export interface Batches {
+  readonly bytes: Uint8Array
+  /** Without markers and aborted transactions. */
+  readonly batches: readonly BatchHeader[]
+}
+
+/** All batches that have records of a span. */
+export interface Slice extends Batches {
+  readonly span: Span
+}
+
+/** Fetches from an offset on. `nextOffset` is always beyond it, also where records are gone. */
+export type FetchBatches = (partition: number, offset: number) => Promise<Batches & { readonly nextOffset: number }>
+
+const firstStep = 64
+/** A step back aims at this part of a fetch, since records differ in size. */
+const fill = 0.8
+const growthMax = 8
+
+/** Cuts slices off one end of spans. */
+export class Slicer {
+  readonly #fetch: FetchBatches
+  /** By partition: how many offsets one fetch is expected to cover. */
+  readonly #steps = new Map<number, number>()
+
+  constructor(fetch: FetchBatches) {
+    this.#fetch = fetch
+  }
+
+  next(span: Span, order: ScanOrder): Promise<Slice> {
+    return order === 'oldest' ? this.#first(span) : this.#last(span)
+  }
+
+  async #first(span: Span): Promise<Slice> {
+    const fetched = await this.#fetch(span.partition, span.from)
+    return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
+  }
+
+  /** Logs are only read forwards. So this steps back by a guess, and by a smaller one if the fetch falls short of the end. */
+  async #last(span: Span): Promise<Slice> {
+    const { partition, to } = span
+    for (let step = this.#steps.get(partition) ?? firstStep; ;) {
+      const offset = Math.max(span.from, to - Math.ceil(step))
+      const fetched = await this.#fetch(partition, offset)
+      if (fetched.nextOffset < to) {
+        step = Math.min(to - fetched.nextOffset, fill * (fetched.nextOffset - offset))
+        continue
+      }
+      const from = Math.max(span.from, Math.min(offset, fetched.batches[0]?.baseOffset ?? offset))
+      const slice = sliceOf(fetched, { partition, from, to })
+      this.#steps.set(partition, (to - from) * Math.min(growthMax, (fill * sliceBytes) / slice.bytes.length))
+      return slice
+    }
+  }
+}
+
+function sliceOf(fetched: Batches, span: Span): Slice {
+  const batches = fetched.batches.filter(({ baseOffset }) => baseOffset < span.to)
+  const last = batches.at(-1)
+  return { span, batches, bytes: fetched.bytes.subarray(0, last === undefined ? 0 : last.position + last.sizeBytes) }
+}

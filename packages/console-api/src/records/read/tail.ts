@@ -1,0 +1,40 @@
+import type { ScanStop, TailProgress } from '../answers.ts'
+import { offsetsIn, positionsText } from './range.ts'
+import { Scan, type Sift } from './scan.ts'
+
+const rowsMax = 50
+const bytesMax = 4 << 20
+
+/** Follows the ends of partitions. Of a burst it shows the newest records and names the range of the others. */
+export class Tail {
+  readonly #positions: Map<number, number>
+  readonly #sift: Sift
+
+  /** A partition without a position is followed from the first end that is seen of it. */
+  constructor(positions: ReadonlyMap<number, number>, sift: Sift) {
+    this.#positions = new Map(positions)
+    this.#sift = sift
+  }
+
+  /** Where a new tail goes on. */
+  get id(): string {
+    return positionsText(this.#positions)
+  }
+
+  /** Follows a new partition from its first record. */
+  add(partition: number): void {
+    if (!this.#positions.has(partition)) this.#positions.set(partition, 0)
+  }
+
+  /** Reads up to these ends. Undefined when nothing has come. */
+  async advance(ends: ReadonlyMap<number, number>): Promise<TailProgress | undefined> {
+    const range = Array.from(ends, ([partition, to]) => ({ partition, from: this.#positions.get(partition) ?? to, to }))
+    for (const [partition, end] of ends) this.#positions.set(partition, end)
+    if (offsetsIn(range) === 0) return undefined
+    const scan = new Scan({ range, order: 'newest', rowsMax, bytesMax }, this.#sift)
+    let stop: ScanStop | undefined
+    while (stop === undefined) stop = await scan.step()
+    const { rows, notes, rest, left } = scan.report(stop)
+    return { rows, notes, skipped: rest === '' ? null : { count: left, range: rest } }
+  }
+}

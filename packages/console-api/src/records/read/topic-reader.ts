@@ -1,0 +1,102 @@
+import { err, ok } from '@gregor/base'
+import { HttpError, type HttpRequest } from '@gregor/http'
+import type { TopicImage } from '@gregor/metadata'
+import { registryOf } from '@gregor/registry'
+import type { SchemaTag } from '@gregor/schemas'
+import type { OpenedRecord, ScanOrder } from '../answers.ts'
+import type { Filter } from '../work/filter.ts'
+import { type KnownSchema, tagText } from '../work/schema-decoder.ts'
+import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
+import { createFetcher } from './fetcher.ts'
+import type { Span } from './range.ts'
+import type { Sift } from './scan.ts'
+import { type Shared, shared } from './shared.ts'
+import { type Slice, Slicer } from './slices.ts'
+
+export interface ReadOptions {
+  readonly readAs: Task['readAs']
+  readonly readCommitted: boolean
+}
+
+const schemasMax = 500
+const batchBytesMax = 128 << 20
+
+/** Reads records of a topic for one request: it fetches slices, has the thread open them, and rests in between. */
+export class TopicReader {
+  readonly #request: HttpRequest
+  readonly #shared: Shared
+  readonly #readAs: Task['readAs']
+  readonly #slicer: Slicer
+  readonly #schemas = new Map<string, KnownSchema>()
+  #restMs = 0
+
+  constructor(request: HttpRequest, topic: TopicImage, options: Partial<ReadOptions> = {}) {
+    this.#request = request
+    this.#shared = request.node.part(shared)
+    this.#readAs = options.readAs ?? { key: 'auto', value: 'auto' }
+    this.#slicer = new Slicer(createFetcher(request, topic, options.readCommitted ?? false))
+  }
+
+  sifter(filter: Filter): Sift {
+    return ({ span, rowsMax }, order) => this.#read({ kind: 'sift', filter, order, rowsMax }, span, order)
+  }
+
+  async open(partition: number, offset: number): Promise<OpenedRecord> {
+    return (await this.#read({ kind: 'open' }, { partition, from: offset, to: offset + 1 })) ?? gone(partition, offset)
+  }
+
+  async copy(partition: number, offset: number): Promise<RawRecord> {
+    return (await this.#read({ kind: 'copy' }, { partition, from: offset, to: offset + 1 })) ?? gone(partition, offset)
+  }
+
+  async #read<Own extends Job>(job: Own, span: Span, order: ScanOrder = 'oldest'): Promise<JobResults[Own['kind']]> {
+    const { node, session, signal } = this.#request
+    if (this.#restMs > 0) await session.pause(this.#restMs, signal)
+    return this.#shared.slices.run(async () => {
+      const startMs = node.clock.monotonicMs()
+      const slice = await this.#slicer.next(span, order)
+      // Once here, and once in the thread.
+      const heldBytes = 2 * slice.bytes.length
+      node.memory.answers.take(heldBytes)
+      try {
+        return (await this.#work(job, slice)) as JobResults[Own['kind']]
+      } finally {
+        node.memory.answers.release(heldBytes)
+        this.#restMs = this.#shared.pace.restAfter(startMs, node.clock.monotonicMs())
+      }
+    })
+  }
+
+  /** Only the thread sees which schemas records name. The job is done again for as long as the registry has some of them. */
+  async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
+    if (this.#schemas.size > schemasMax) this.#schemas.clear()
+    const bytesMax = Math.min(batchBytesMax, this.#request.node.memory.answers.bytesMax)
+    const task = { job, slice, readAs: this.#readAs, schemas: this.#schemas, batchBytesMax: bytesMax }
+    for (let mayLearn = true; ;) {
+      const { result, wanted } = await this.#shared.thread.run(task)
+      if (!result.ok) throw new HttpError(422, result.error)
+      if (wanted.length === 0 || !mayLearn) return result.value
+      const learned = await Promise.all(wanted.map(async (tag) => [tagText(tag), await this.#lookUp(tag)] as const))
+      for (const [name, schema] of learned) this.#schemas.set(name, schema)
+      mayLearn = learned.some(([, schema]) => schema.ok)
+    }
+  }
+
+  async #lookUp(tag: SchemaTag): Promise<KnownSchema> {
+    const { node, caller } = this.#request
+    try {
+      const found = await registryOf(node).schemaOf(caller, tag)
+      return found ? ok({ id: found.id, source: found.source }) : err(`${tagText(tag)} is not in the registry`)
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error
+      return err(`${tagText(tag)} cannot be looked up: ${error.message}`)
+    }
+  }
+}
+
+function gone(partition: number, offset: number): never {
+  throw new HttpError(
+    404,
+    `Partition ${partition} has no record at offset ${offset}. It may have been deleted or compacted.`
+  )
+}

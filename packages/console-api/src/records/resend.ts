@@ -1,0 +1,64 @@
+import { HttpError, httpErrorOf, type HttpRequest, rights } from '@gregor/http'
+import { writeRecords } from '@gregor/rest'
+import { Fields } from '../fields.ts'
+import { topicOf } from '../topics/topic-of.ts'
+import type { ResentRecords } from './answers.ts'
+import { TopicReader } from './read/topic-reader.ts'
+import type { RawRecord } from './work/tasks.ts'
+
+const recordsMax = 1000
+
+/**
+ * Writes records again, byte for byte and with the time of now. They go one by one in the order of their offsets, and the
+ * first failure ends it, so that no record overtakes another of its key.
+ */
+export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
+  const source = topicOf(request, rights.topic.read)
+  const fields = await Fields.of(request)
+  const target = topicOf(request, rights.topic.write, fields.text('to')).name
+  const keepsPartition = fields.flag('keepsPartition')
+  const places = placesOf(fields)
+  const reader = new TopicReader(request, source)
+  let written = 0
+  let failure: string | null = null
+  try {
+    for (const { partition, offset } of places) {
+      const record = { ...withBuffers(await reader.copy(partition, offset)), ...(keepsPartition && { partition }) }
+      const outcome = (await writeRecords(request, target, [record]))[0]!
+      if ('error' in outcome) throw outcome.error
+      written++
+    }
+  } catch (error) {
+    if (written === 0) throw error
+    failure = httpErrorOf(error).message
+  }
+  request.caller.changed({
+    operation: 'Produce',
+    resource: `topic ${target}`,
+    details: `resent ${written} from ${source.name}`
+  })
+  return {
+    written,
+    failure,
+    left: places.slice(written).map(({ partition, offset }) => ({ partition, offset: String(offset) }))
+  }
+}
+
+function placesOf(fields: Fields): { partition: number; offset: number }[] {
+  const records = fields.objects('records')
+  if (records.length === 0 || records.length > recordsMax)
+    throw new HttpError(400, `Choose 1 to ${recordsMax} records.`)
+  return records
+    .map((record) => ({ partition: record.integer('partition'), offset: record.offset('offset') }))
+    .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
+}
+
+function withBuffers({ key, value, headers }: RawRecord) {
+  const view = (bytes: Uint8Array | null): Buffer | null =>
+    bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  return {
+    key: view(key),
+    value: view(value),
+    headers: headers.map((header) => ({ ...header, value: view(header.value) }))
+  }
+}

@@ -1,0 +1,48 @@
+import { type Answer, eventStream, type HttpRequest, rights, type SendEvents } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import { topicOf } from '../topics/topic-of.ts'
+import type { ScanStop } from './answers.ts'
+import { parseRange } from './read/range.ts'
+import { Scan } from './read/scan.ts'
+import { shared } from './read/shared.ts'
+import { TopicReader } from './read/topic-reader.ts'
+import { filterOf, readOptionsOf } from './view.ts'
+
+const reportEveryMs = 200
+/** A scan needs no seat up to here, so that looking at a topic never waits for the searches of others. */
+const seatlessBytes = 8 << 20
+
+/** Streams the records of a range that pass a filter. */
+export async function search(request: HttpRequest): Promise<Answer> {
+  const topic = topicOf(request, rights.topic.read)
+  const fields = await Fields.of(request)
+  const plan = {
+    range: parseRange(fields.anyText('range')).filter(({ partition }) => partition < topic.partitions.length),
+    order: fields.oneOf('order', ['newest', 'oldest']),
+    rowsMax: fields.integer('rowsMax', { min: 1, max: 1000 }),
+    bytesMax: fields.integer('bytesMax', { min: 1, max: 16 * 2 ** 30 })
+  }
+  const scan = new Scan(plan, new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields)))
+  return eventStream(request, (send) => drive(request, scan, send))
+}
+
+async function drive({ node, caller, signal }: HttpRequest, scan: Scan, send: SendEvents): Promise<void> {
+  const { seats } = node.part(shared)
+  // Where nobody logs in, only the address tells people apart.
+  const user = caller.principal === 'User:ANONYMOUS' ? caller.address : caller.principal
+  let reportedMs = node.clock.monotonicMs()
+  let stop: ScanStop | undefined
+  try {
+    while (stop === undefined && !signal.aborted) {
+      if (node.clock.monotonicMs() - reportedMs >= reportEveryMs) {
+        await send({ data: JSON.stringify(scan.report()) })
+        reportedMs = node.clock.monotonicMs()
+      }
+      stop = (await scan.step()) ?? (scan.bytes > seatlessBytes ? seats.claim(user, scan) : undefined)
+    }
+  } finally {
+    seats.leave(user, scan)
+    // Also after a failure: what was found is never lost.
+    await send({ data: JSON.stringify(scan.report(stop)) })
+  }
+}

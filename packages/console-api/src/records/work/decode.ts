@@ -1,0 +1,81 @@
+import { isUtf8 } from 'node:buffer'
+import type { Result } from '@gregor/base'
+import type { KafkaRecord } from '@gregor/protocol'
+import { schemaHeaders } from '@gregor/schemas'
+import type { Datum, DatumFormat, ReadAs } from '../answers.ts'
+import { indentJson } from './indent-json.ts'
+
+export type Side = 'key' | 'value'
+
+/** Bytes with the text that they stand for. Text is told from JSON only when it is shown. */
+export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
+  readonly format: Exclude<DatumFormat, 'JSON'>
+  readonly data: Buffer
+  /** Empty for hex, of which only as much is made as is needed. */
+  readonly text: string
+  /** The name of its Protobuf message. */
+  readonly message?: string | undefined
+}
+
+/** Undefined if the data names no schema. The error says why its schema did not help. */
+export type DecodeBySchema = (data: Buffer, header: Buffer | null | undefined) => Result<Decoded, string> | undefined
+
+export type Decode = (record: KafkaRecord, side: Side) => Decoded
+
+/** Guesses in this order: null, a schema, UTF-8, hex. */
+export function createDecoder(readAs: Readonly<Record<Side, ReadAs>>, bySchema: DecodeBySchema): Decode {
+  return (record, side) => {
+    const data = record[side]
+    if (data === null || readAs[side] !== 'auto') return decodePlain(data, readAs[side])
+    const decoded = bySchema(data, record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value)
+    if (decoded === undefined) return decodePlain(data)
+    return decoded.ok ? decoded.value : { ...decodePlain(data), note: decoded.error }
+  }
+}
+
+const nothing: Decoded = { format: 'null', data: Buffer.alloc(0), text: '' }
+
+export function decodePlain(data: Buffer | null, readAs: ReadAs = 'auto'): Decoded {
+  if (data === null) return nothing
+  if (readAs === 'hex') return { format: 'hex', data, text: '' }
+  const note = whyNotText(data)
+  if (note !== undefined && readAs === 'auto') return { format: 'hex', data, text: '', note }
+  return { format: 'text', data, text: data.toString(), note }
+}
+
+function whyNotText(data: Buffer): string | undefined {
+  if (!isUtf8(data)) return 'not UTF-8'
+  // Small binary numbers are valid UTF-8.
+  return data.includes(0) ? 'has zero bytes' : undefined
+}
+
+/** `00 1f a0`. */
+export const hexText = (data: Buffer): string => data.toString('hex').replaceAll(/..(?!$)/g, '$& ')
+
+/** At most `lengthMax` characters of it. */
+export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } = {}): Datum {
+  const { data, schemaId, note } = decoded
+  const format = decoded.format === 'text' && isJson(decoded.text) ? 'JSON' : decoded.format
+  const start =
+    format === 'hex' ? hexText(data.subarray(0, Math.ceil(lengthMax / 3) + 1)) : decoded.text.slice(0, lengthMax + 1)
+  const text = indent && (format === 'JSON' || schemaId !== undefined) ? indentJson(start, lengthMax) : start
+  const isCut = Math.max(start.length, text.length) > lengthMax
+  return { format, text: cut(text, lengthMax), isCut, bytes: data.length, schemaId, note }
+}
+
+/** Never between the halves of a character. */
+export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
+
+/** Longer texts are judged by their brackets: parsing takes many times their size in memory. */
+const parsedLengthMax = 1 << 20
+
+function isJson(text: string): boolean {
+  const trimmed = text.trim()
+  if (!['{}', '[]'].includes(`${trimmed.at(0)}${trimmed.at(-1)}`)) return false
+  try {
+    if (text.length <= parsedLengthMax) JSON.parse(text)
+    return true
+  } catch {
+    return false
+  }
+}

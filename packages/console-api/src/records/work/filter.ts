@@ -1,0 +1,101 @@
+import { compilePattern, err, ok, type Result } from '@gregor/base'
+import type { KafkaRecord } from '@gregor/protocol'
+import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
+import { type Decode, type Decoded, decodePlain } from './decode.ts'
+
+export const filterScopes = ['all', 'key', 'value', 'headers'] as const
+
+export interface Filter {
+  /** Text in any case, `"text"`, `field.path = value` or `/pattern/`. Empty lets all pass. */
+  readonly search: string
+  readonly scope: (typeof filterScopes)[number]
+  /** Only records with exactly this key. */
+  readonly key?: string | undefined
+}
+
+export type Matches = (record: KafkaRecord) => boolean
+
+interface Test {
+  readonly datum: (datum: Decoded) => boolean
+  readonly header: (key: string, value: Decoded) => boolean
+}
+
+/** No filter runs code, and patterns take linear time. */
+export function compileFilter({ search, scope, key }: Filter, decode: Decode): Result<Matches, string> {
+  const hasKey: Matches = (record) => key === undefined || isText(decode(record, 'key'), key)
+  if (search.trim() === '') return ok(hasKey)
+  const test = testOf(search.trim())
+  if (typeof test === 'string')
+    return err(`The pattern cannot be used: ${test}. Put it in quotes to search for the text.`)
+  const places: Record<Exclude<Filter['scope'], 'all'>, Matches> = {
+    key: (record) => test.datum(decode(record, 'key')),
+    value: (record) => test.datum(decode(record, 'value')),
+    headers: ({ headers }) => headers.some((header) => test.header(header.key, decodePlain(header.value)))
+  }
+  const searched = scope === 'all' ? Object.values(places) : [places[scope]]
+  return ok((record) => hasKey(record) && searched.some((matches) => matches(record)))
+}
+
+function testOf(search: string): Test | string {
+  const [, path, value] = /^([^\s"=/]+) += +(.+)$/.exec(search) ?? []
+  if (path !== undefined && value !== undefined) return fieldTest(path, value)
+  const [, source, flags] = /^\/(.+)\/(i?)$/.exec(search) ?? []
+  if (source === undefined) return textTest(unquoted(search))
+  // Checked alone, so that a complaint quotes only what was typed.
+  const alone = compilePattern(source)
+  const pattern = typeof alone === 'string' ? alone : compilePattern(`(?s${flags}).*(?:${source}).*`)
+  return typeof pattern === 'string' ? pattern : testBy(pattern)
+}
+
+const unquoted = (text: string): string => /^"(.*)"$/.exec(text)?.[1] ?? text
+
+/** Binary data is searched for the text within it. */
+const textOf = ({ format, data, text }: Decoded): string => (format === 'hex' ? data.toString() : text)
+
+/** A schema turns a string into JSON, with quotes. */
+function isText(datum: Decoded, text: string): boolean {
+  if (datum.format === 'null') return false
+  return textOf(datum) === text || (datum.schemaId !== undefined && datum.text === JSON.stringify(text))
+}
+
+function testBy(fits: (text: string) => boolean, bytes?: Buffer): Test {
+  const hasBytes = ({ format, data }: Decoded): boolean =>
+    format === 'hex' && bytes !== undefined && data.includes(bytes)
+  const datum = (decoded: Decoded): boolean => decoded.format !== 'null' && (hasBytes(decoded) || fits(textOf(decoded)))
+  return { datum, header: (key, value) => fits(key) || datum(value) }
+}
+
+function textTest(search: string): Test {
+  const wanted = search.toLowerCase()
+  const bytes = /^(?:[\da-f]{2} ?)+$/.test(wanted) ? Buffer.from(wanted.replaceAll(' ', ''), 'hex') : undefined
+  return testBy((text) => text.toLowerCase().includes(wanted), bytes)
+}
+
+/** Numbers are compared by their digits. Without quotes, the value also fits a string. */
+function fieldTest(path: string, value: string): Test {
+  const names = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '')
+  const wanted = unquoted(value)
+  const fits = (json: Json): boolean => (typeof json === 'string' ? json === wanted : printJson(json) === value)
+  const isScalar = !/^[[{]/.test(value)
+  return {
+    header: (key, datum) => key === path && isText(datum, wanted),
+    datum({ text }) {
+      // Most records are ruled out without parsing. An escape could hide the value.
+      if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
+      const parsed = parseJson(text)
+      return parsed.ok && hasField(parsed.value, names.split('.'), fits)
+    }
+  }
+}
+
+/** Without an index, any item of an array may fit. The name of a field may have dots itself. */
+function hasField(json: Json | undefined, path: readonly string[], fits: (json: Json) => boolean): boolean {
+  if (json === undefined) return false
+  if (path.length === 0 && fits(json)) return true
+  if (isJsonObject(json)) {
+    return path.some((_, last) => hasField(json.get(path.slice(0, last + 1).join('.')), path.slice(last + 1), fits))
+  }
+  if (!isJsonArray(json)) return false
+  if (/^\d+$/.test(path[0] ?? '')) return hasField(json[Number(path[0])], path.slice(1), fits)
+  return json.some((item) => hasField(item, path, fits))
+}

@@ -1,0 +1,102 @@
+import { err, ok, type Result } from '@gregor/base'
+import { type Outcome, readPayload, readSchemaTag, type SchemaSource, type SchemaTag } from '@gregor/schemas'
+import type * as SchemaEngine from '@gregor/schemas/engine'
+import type { Decoded } from './decode.ts'
+
+export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
+
+/** What the registry has, or why it gave nothing. */
+export type KnownSchema = Result<{ readonly id: number; readonly source: SchemaSource }, string>
+
+/** By `tagText`. */
+export type KnownSchemas = ReadonlyMap<string, KnownSchema>
+
+export const tagText = (tag: SchemaTag): string => ('id' in tag ? `id ${tag.id}` : `schema ${tag.guid}`)
+
+const formats = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' } as const
+
+interface Compiled {
+  readonly codec: Outcome<SchemaEngine.PayloadCodec>
+  readonly messageNames: ReadonlyMap<string, string> | undefined
+}
+
+const compiledMax = 200
+
+/** Compiled schemas by their content, since an id can be purged and imported again. */
+export class Codecs {
+  readonly #engine: Engine
+  readonly #byContent = new Map<string, Compiled>()
+  readonly #bySource = new WeakMap<SchemaSource, Compiled>()
+
+  constructor(engine: Engine) {
+    this.#engine = engine
+  }
+
+  of(source: SchemaSource): Compiled {
+    const known = this.#bySource.get(source)
+    if (known !== undefined) return known
+    const content = JSON.stringify(source)
+    const compiled = this.#byContent.get(content) ?? this.#compile(source)
+    if (this.#byContent.size >= compiledMax) this.#byContent.clear()
+    this.#byContent.set(content, compiled)
+    this.#bySource.set(source, compiled)
+    return compiled
+  }
+
+  #compile(source: SchemaSource): Compiled {
+    const facts = source.type === 'PROTOBUF' ? this.#engine.inspectSchema(source, { stored: true }) : undefined
+    return { codec: this.#engine.compileCodec(source), messageNames: facts?.ok ? facts.value.messageNames : undefined }
+  }
+}
+
+const wantedMax = 16
+
+/** Decodes by the schemas that are known, and notes which others it would need. */
+export class SchemaDecoder {
+  readonly #known: KnownSchemas
+  readonly #codecs: Codecs | undefined
+  readonly #missed = new Map<string, { readonly tag: SchemaTag; readonly times: number }>()
+
+  /** `codecs` is needed once a schema is known. */
+  constructor(known: KnownSchemas, codecs: Codecs | undefined) {
+    this.#known = known
+    this.#codecs = codecs
+  }
+
+  /** The most frequent ones: binary numbers look like a new id in every record. */
+  get wanted(): SchemaTag[] {
+    const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
+    return missed.slice(0, wantedMax).map(({ tag }) => tag)
+  }
+
+  decode(
+    data: Buffer,
+    header: Buffer | null | undefined,
+    unions: 'plain' | 'wrapped'
+  ): Result<Decoded, string> | undefined {
+    const tag = readSchemaTag(data, header)
+    if (tag === undefined || ('id' in tag && tag.id <= 0)) return undefined
+    const name = tagText(tag)
+    const known = this.#known.get(name)
+    if (known === undefined) {
+      this.#missed.set(name, { tag, times: (this.#missed.get(name)?.times ?? 0) + 1 })
+      return undefined
+    }
+    if (!known.ok) return known
+    const { id, source } = known.value
+    const format = formats[source.type]
+    const misfit = (why: string) => err(`does not fit the ${format} of ${name}: ${why.slice(0, 200)}`)
+    const payload = readPayload(source.type, data, header)
+    if (payload === undefined) return misfit('it names no message')
+    const { codec, messageNames } = this.#codecs!.of(source)
+    const text = codec.ok ? codec.value.decode(payload, { unions }) : codec
+    if (!text.ok) return misfit(text.error.message)
+    return ok({
+      format,
+      data,
+      text: text.value,
+      schemaId: id,
+      message: messageNames?.get(payload.indexes?.join('.') ?? '0')
+    })
+  }
+}

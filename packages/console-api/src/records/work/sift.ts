@@ -1,0 +1,83 @@
+import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
+import type { RecordRow, ScanOrder } from '../answers.ts'
+import type { Span } from '../read/range.ts'
+import type { Sifted } from '../read/scan.ts'
+import { type Slice, sliceBytes } from '../read/slices.ts'
+import { datumOf, type Decode } from './decode.ts'
+import type { Matches } from './filter.ts'
+
+/** Together the 300 characters of a row. */
+const keyLength = 80
+const rowLength = 300
+/** A slice that was well compressed is left after the batch that passes this. */
+const openedBytesMax = 8 * sliceBytes
+/** Records of one batch that are held at a time, to be turned around. */
+const heldMax = 50_000
+/** Of one record. Each takes two bytes in the log, and a hundred in memory. */
+const headersMax = 10_000
+
+export interface SiftOptions {
+  readonly order: ScanOrder
+  readonly rowsMax: number
+  /** The limit for one batch without compression. */
+  readonly batchBytesMax: number
+  readonly decode: Decode
+  readonly matches: Matches
+}
+
+/** Looks through a slice from one end. */
+export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matches }: SiftOptions): Sifted {
+  const { span } = slice
+  const isForward = order === 'oldest'
+  const rows: RecordRow[] = []
+  const notes: string[] = []
+  let bytes = 0
+  let reachedMs: number | undefined
+  const endAfter = (offset: number): Sifted => ({
+    rows,
+    notes,
+    bytes,
+    reachedMs,
+    edge: isForward ? offset + 1 : offset
+  })
+
+  for (const batch of isForward ? slice.batches : slice.batches.toReversed()) {
+    const own = { ...span, from: Math.max(span.from, batch.baseOffset), to: Math.min(span.to, batch.lastOffset + 1) }
+    const part = isForward ? own : { ...own, from: Math.max(own.from, own.to - heldMax) }
+    try {
+      const opened = recordsIn({ ...slice, span: part }, batch, batchBytesMax)
+      bytes += Math.max(opened.bytes, batch.sizeBytes)
+      for (const record of isForward ? opened.records : [...opened.records].toReversed()) {
+        reachedMs = record.timestamp
+        if (matches(record)) rows.push(rowOf(span.partition, record, decode))
+        if (rows.length === rowsMax) return endAfter(record.offset)
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error
+      bytes += openedBytesMax
+      notes.push(`Offsets ${part.from} to ${part.to - 1} of partition ${span.partition} are left out: ${error.message}`)
+    }
+    if (bytes >= openedBytesMax || part.from > own.from) return endAfter(isForward ? part.to - 1 : part.from)
+  }
+  return endAfter(isForward ? span.to - 1 : span.from)
+}
+
+/** The records of a batch that lie in the span of its slice. */
+export function recordsIn({ bytes, span }: Slice, batch: BatchHeader, bytesMax: number): ReturnType<typeof openBatch> {
+  const opened = openBatch(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), batch, { bytesMax, headersMax })
+  return { bytes: opened.bytes, records: within(opened.records, span) }
+}
+
+function* within(records: Iterable<KafkaRecord>, { from, to }: Span): Generator<KafkaRecord> {
+  for (const record of records) {
+    if (record.offset >= to) return
+    if (record.offset >= from) yield record
+  }
+}
+
+function rowOf(partition: number, record: KafkaRecord, decode: Decode): RecordRow {
+  const { offset, timestamp, headers } = record
+  const key = datumOf(decode(record, 'key'), keyLength)
+  const value = datumOf(decode(record, 'value'), rowLength - key.text.length)
+  return { partition, offset: String(offset), timestamp, key, value, headerCount: headers.length }
+}

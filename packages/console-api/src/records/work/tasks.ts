@@ -1,0 +1,91 @@
+import { err, ok, type Result } from '@gregor/base'
+import { type KafkaRecord, prepareZstd, ProtocolError } from '@gregor/protocol'
+import type { SchemaTag } from '@gregor/schemas'
+import type { OpenedRecord, ReadAs, ScanOrder } from '../answers.ts'
+import type { Sifted } from '../read/scan.ts'
+import type { Slice } from '../read/slices.ts'
+import { createDecoder, type Decode, type Side } from './decode.ts'
+import { compileFilter, type Filter } from './filter.ts'
+import { openRecord } from './open.ts'
+import { Codecs, type KnownSchemas, SchemaDecoder } from './schema-decoder.ts'
+import { recordsIn, sift } from './sift.ts'
+
+export type Job =
+  | { readonly kind: 'sift'; readonly filter: Filter; readonly order: ScanOrder; readonly rowsMax: number }
+  | { readonly kind: 'open' }
+  | { readonly kind: 'copy' }
+
+export interface RawRecord {
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
+}
+
+/** `open` and `copy` take the first record of the slice, if it has one. */
+export interface JobResults {
+  readonly sift: Sifted
+  readonly open: OpenedRecord | undefined
+  readonly copy: RawRecord | undefined
+}
+
+export interface Task {
+  readonly job: Job
+  readonly slice: Slice
+  readonly readAs: Readonly<Record<Side, ReadAs>>
+  readonly schemas: KnownSchemas
+  readonly batchBytesMax: number
+}
+
+export interface Done {
+  readonly result: Result<JobResults[Job['kind']], string>
+  /** Schemas with which the result would be better. */
+  readonly wanted: readonly SchemaTag[]
+}
+
+let codecs: Codecs | undefined
+
+/** All that opens records. It takes as long as their writers like, so it belongs in a thread. */
+export async function runTask(task: Task): Promise<Done> {
+  await prepareZstd()
+  // Loading the formats takes longer than a page of records without schemas does.
+  if ([...task.schemas.values()].some((schema) => schema.ok))
+    codecs ??= new Codecs(await import('@gregor/schemas/engine'))
+  const schemas = new SchemaDecoder(task.schemas, codecs)
+  try {
+    return { result: runJob(task, schemas), wanted: schemas.wanted }
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    return { result: err(`The record cannot be opened here: ${error.message}. Try \`gregor consume\`.`), wanted: [] }
+  }
+}
+
+function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
+  const { job, slice, readAs, batchBytesMax } = task
+  const decode = createDecoder(readAs, (data, header) => schemas.decode(data, header, 'plain'))
+  if (job.kind === 'sift') {
+    const matches = compileFilter(job.filter, decode)
+    return matches.ok ? ok(sift(slice, { ...job, batchBytesMax, decode, matches: matches.value })) : matches
+  }
+  const [record] = slice.batches[0] === undefined ? [] : recordsIn(slice, slice.batches[0], batchBytesMax).records
+  if (record === undefined) return ok(undefined)
+  if (job.kind === 'copy') return ok(copyOf(record))
+  return ok(openRecord(slice.span.partition, record, decode, exactDecoder(readAs, schemas)))
+}
+
+/** For text that gives the same bytes again. Forced text does not, and a plain union may fit another branch. */
+function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
+  const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)
+  return createDecoder({ key: exact(key), value: exact(value) }, (data, header) =>
+    schemas.decode(data, header, 'wrapped')
+  )
+}
+
+/** A view would take its whole batch out of the thread. */
+function copyOf({ key, value, headers }: KafkaRecord): RawRecord {
+  const own = (bytes: Buffer | null): Uint8Array | null => bytes && new Uint8Array(bytes)
+  return {
+    key: own(key),
+    value: own(value),
+    headers: headers.map((header) => ({ ...header, value: own(header.value) }))
+  }
+}

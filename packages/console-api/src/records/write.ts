@@ -1,0 +1,85 @@
+import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { registryOf, type ResolvedSchema } from '@gregor/registry'
+import { writeRecords } from '@gregor/rest'
+import { framePayload } from '@gregor/schemas'
+import { Fields } from '../fields.ts'
+import { configOf, topicOf } from '../topics/topic-of.ts'
+import type { RecordPlace } from './answers.ts'
+import { encodeText } from './encode.ts'
+
+/** For the names of fields, and for text that is longer than its bytes. */
+const bodySpareBytes = 1 << 20
+const headersMax = 1000
+const suggestionsMax = 20
+
+/** Writes the record of the form. */
+export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
+  const { name } = topicOf(request, rights.topic.write)
+  const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + bodySpareBytes)
+  const record = {
+    key: await bytesOf(request, fields.object('key'), 'The key'),
+    value: await bytesOf(request, fields.object('value'), 'The value'),
+    headers: await headersOf(request, fields.objects('headers')),
+    ...(fields.has('partition') && { partition: fields.integer('partition') }),
+    ...(fields.has('timestamp') && { timestamp: fields.offset('timestamp') })
+  }
+  const written = (await writeRecords(request, name, [record]))[0]!
+  if ('error' in written) throw written.error
+  const { partition, offset } = written
+  request.caller.changed({
+    operation: 'Produce',
+    resource: `topic ${name}`,
+    details: `partition ${partition}, offset ${offset}`
+  })
+  return { partition, offset: String(offset) }
+}
+
+async function headersOf(
+  request: HttpRequest,
+  drafts: readonly Fields[]
+): Promise<{ key: string; value: Buffer | null }[]> {
+  if (drafts.length > headersMax) throw new HttpError(400, `A record of the console has at most ${headersMax} headers.`)
+  const headers = []
+  for (const [index, draft] of drafts.entries()) {
+    headers.push({
+      key: draft.anyText('key'),
+      value: await bytesOf(request, draft.object('value'), `Header ${index + 1}`)
+    })
+  }
+  return headers
+}
+
+async function bytesOf(request: HttpRequest, draft: Fields, name: string): Promise<Buffer | null> {
+  if (draft.flag('isNull')) return null
+  const encoding = draft.oneOf('encoding', ['text', 'json', 'hex', 'base64', 'schema'])
+  if (encoding === 'schema') return encodeBySchema(request, draft, name)
+  const bytes = encodeText(draft.anyText('text'), encoding)
+  if (!bytes.ok) throw new HttpError(422, `${name} ${bytes.error}`)
+  return bytes.value
+}
+
+async function encodeBySchema(request: HttpRequest, draft: Fields, name: string): Promise<Buffer> {
+  const { id, source } = await schemaOf(request, draft, name)
+  const options = { message: draft.anyText('message') || undefined }
+  const payload = (await registryOf(request.node).formats.encode(source, [draft.anyText('text')], options))[0]!
+  if (payload.ok) return framePayload(id, payload.value)
+  const { kind, message } = payload.error
+  throw kind === 'busy'
+    ? new HttpError(503, message)
+    : new HttpError(422, `${name} does not fit schema ${id}: ${message}`)
+}
+
+async function schemaOf({ node, caller }: HttpRequest, draft: Fields, name: string): Promise<ResolvedSchema> {
+  const registry = registryOf(node)
+  if (draft.anyText('subject') !== '') return registry.version(caller, draft.text('subject'), 'latest')
+  const found = draft.has('schemaId') ? await registry.schemaOf(caller, { id: draft.integer('schemaId') }) : undefined
+  if (found === undefined) throw new HttpError(422, `${name} needs a schema. Choose a subject.`)
+  return found
+}
+
+/** A few subjects for the form, the shortest first. Any subject will do, since it may be named after a record. */
+export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
+  const search = (query.get('search') ?? '').toLowerCase()
+  const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))
+  return subjects.toSorted((a, b) => a.length - b.length).slice(0, suggestionsMax)
+}

@@ -1,0 +1,72 @@
+import { explainPartition } from '@gregor/cli/commands/why/why'
+import { json, rights, type Route } from '@gregor/http'
+import type { LocalNode } from '../vitals/vitals.ts'
+import { create, grow, remove, trim } from './change.ts'
+import { describePartitions, describeTopic, listTopics, visibleTopics } from './describe.ts'
+import { topicFigures } from './figures.ts'
+import { topicOf } from './topic-of.ts'
+
+const topics = '/console/api/topics'
+const topic = `${topics}/{topic}`
+
+export const topicsRoutes = (local: LocalNode): readonly Route[] => [
+  {
+    method: 'GET',
+    path: topics,
+    doc: 'Lists topics from the metadata of this broker.',
+    right: 'Describe on each topic',
+    handle: (request) => json(listTopics(request))
+  },
+  {
+    method: 'GET',
+    path: '/console/api/topic-figures',
+    doc: 'Tells size, rate, last write and groups of all topics.',
+    right: 'Describe on each topic and group, and on the cluster for sizes',
+    handle: async (request) => json(await topicFigures(request, visibleTopics(request)))
+  },
+  {
+    method: 'POST',
+    path: topics,
+    doc: 'Creates a topic.',
+    right: 'Create on the topic or the cluster',
+    handle: create
+  },
+  {
+    method: 'GET',
+    path: topic,
+    doc: 'Describes a topic.',
+    right: 'Describe on the topic',
+    handle: (request) => json(describeTopic(request))
+  },
+  { method: 'DELETE', path: topic, doc: 'Deletes a topic.', right: 'Delete on the topic', handle: remove },
+  {
+    method: 'GET',
+    path: `${topic}/figures`,
+    doc: 'Tells size, rate, last write and groups of a topic.',
+    right: 'Describe on the topic and each group, and on the cluster for the size',
+    handle: async (request) => json(await topicFigures(request, [topicOf(request, rights.topic.describe)]))
+  },
+  {
+    method: 'GET',
+    path: `${topic}/partitions`,
+    doc: 'Lists partitions, with the reason for each replica that is not in sync.',
+    right: 'Describe on the topic, and on the cluster for sizes',
+    handle: async (request) => json(await describePartitions(request, local))
+  },
+  { method: 'POST', path: `${topic}/partitions`, doc: 'Adds partitions.', right: 'Alter on the topic', handle: grow },
+  {
+    method: 'GET',
+    path: `${topic}/partitions/{partition}/why`,
+    doc: 'Explains the state of a partition, as `gregor why` does.',
+    right: 'Describe and DescribeConfigs on the topic, Describe on the cluster',
+    handle: async ({ session, param }) =>
+      json({ text: (await explainPartition(session, `${param('topic')}-${param('partition')}`)).text })
+  },
+  {
+    method: 'DELETE',
+    path: `${topic}/records`,
+    doc: 'Deletes all records, or those before an offset.',
+    right: 'Delete on the topic',
+    handle: trim
+  }
+]

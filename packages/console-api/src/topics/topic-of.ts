@@ -1,0 +1,24 @@
+import {
+  type BrokerConfigSources,
+  brokerConfigSources,
+  ConfigResourceType,
+  resolveTopicConfig,
+  type TopicConfigValues
+} from '@gregor/config'
+import { HttpError, type HttpNode, type HttpRequest, type Right } from '@gregor/http'
+import type { TopicImage } from '@gregor/metadata'
+
+/** The topic of a request. The right comes first, so that nobody without it learns whether the topic exists. */
+export function topicOf(request: HttpRequest, right: Right, name = request.param('topic')): TopicImage {
+  request.caller.require(right, name)
+  const topic = request.node.metadata.image.topicByName(name)
+  if (topic === undefined) throw new HttpError(404, `There is no topic ${name}.`)
+  return topic
+}
+
+export const sourcesOf = ({ metadata, nodeId, config }: HttpNode): BrokerConfigSources =>
+  brokerConfigSources(metadata.image, nodeId, config)
+
+export function configOf(node: HttpNode, topic: string): TopicConfigValues {
+  return resolveTopicConfig(node.metadata.image.configOverrides(ConfigResourceType.topic, topic), sourcesOf(node))
+}

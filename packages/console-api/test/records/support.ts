@@ -1,0 +1,49 @@
+import { batchesOf, buildRecordBatch, lastOffsetOf, type NewRecord } from '@gregor/protocol'
+import type { Sift } from '../../src/records/read/scan.ts'
+import { type FetchBatches, type Slice, Slicer } from '../../src/records/read/slices.ts'
+import { createDecoder } from '../../src/records/work/decode.ts'
+import { sift } from '../../src/records/work/sift.ts'
+
+export type TestRecord = Partial<NewRecord> & { readonly offset: number }
+
+export function batchOf(records: readonly TestRecord[]): Buffer {
+  const baseOffset = records[0]!.offset
+  return buildRecordBatch({
+    baseOffset,
+    records: records.map(({ offset, ...own }) => ({
+      key: null,
+      value: null,
+      timestamp: offset,
+      offsetDelta: offset - baseOffset,
+      ...own
+    }))
+  })
+}
+
+export function sliceOf(...stored: readonly Buffer[]): Slice {
+  const bytes = Buffer.concat(stored)
+  const batches = [...batchesOf(bytes)]
+  return { bytes, batches, span: { partition: 0, from: batches[0]!.baseOffset, to: batches.at(-1)!.lastOffset + 1 } }
+}
+
+/** Fetches from the batches of each partition, `batchesMax` at a time. */
+export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: number): FetchBatches {
+  return (partition, offset) => {
+    const slice = sliceOf(...logs[partition]!.filter((batch) => lastOffsetOf(batch) >= offset).slice(0, batchesMax))
+    return Promise.resolve({ ...slice, nextOffset: slice.span.to })
+  }
+}
+
+/** Lets records with a value pass. */
+export function sifterOf(fetch: FetchBatches): Sift {
+  const slicer = new Slicer(fetch)
+  const decode = createDecoder({ key: 'auto', value: 'auto' }, () => undefined)
+  return async ({ span, rowsMax }, order) =>
+    sift(await slicer.next(span, order), {
+      order,
+      rowsMax,
+      batchBytesMax: 1 << 20,
+      decode,
+      matches: ({ value }) => value !== null
+    })
+}

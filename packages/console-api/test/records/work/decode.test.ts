@@ -1,0 +1,43 @@
+import { describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { datumOf, decodePlain } from '../../../src/records/work/decode.ts'
+import { indentJson } from '../../../src/records/work/indent-json.ts'
+
+describe('a datum', () => {
+  test.each([
+    [null, { format: 'null', text: '' }],
+    ['', { format: 'text', text: '' }],
+    ['null', { format: 'text', text: 'null' }],
+    [' {"a":1}', { format: 'JSON', isCut: false }],
+    ['{a:1}', { format: 'text' }],
+    ['\0\0\0\x05', { format: 'hex', text: '00 00 00 05', note: 'has zero bytes', isCut: false }],
+    [[255, 1, 2, 3, 4], { format: 'hex', text: 'ff 01 02 03', note: 'not UTF-8', isCut: true, bytes: 5 }],
+    ['0123456789😀', { text: '0123456789', isCut: true }]
+  ])('of %j is %j', (data, datum) => {
+    expect(datumOf(decodePlain(data === null ? null : Buffer.from(data)), 11)).toMatchObject(datum)
+  })
+
+  test('of nothing but brackets stays within its length', () => {
+    const data = Buffer.from('['.repeat(600_000) + ']'.repeat(600_000))
+    expect(datumOf(decodePlain(data), 5000, { indent: true })).toMatchObject({
+      isCut: true,
+      text: expect.stringMatching(/^[\s[]{5000}$/)
+    })
+  })
+})
+
+describe('indenting JSON', () => {
+  test('keeps digits, doubled keys and their order', () => {
+    expect(indentJson('{"2":9007199254740993,"1":1.10,"1":"\\",{"}', 100)).toBe(
+      '{\n  "2": 9007199254740993,\n  "1": 1.10,\n  "1": "\\",{"\n}'
+    )
+  })
+
+  test('looks as JSON.stringify does', () => {
+    fc.assert(
+      fc.property(fc.jsonValue({ maxDepth: 5 }), (json) => {
+        expect(indentJson(JSON.stringify(json), Infinity)).toBe(JSON.stringify(json, null, 2))
+      })
+    )
+  })
+})

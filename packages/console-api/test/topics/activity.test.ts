@@ -1,0 +1,14 @@
+import { expect, test } from '@jest/globals'
+import { nextActivity } from '../../src/topics/activity.ts'
+
+const before = { end: 100, atMs: 0, recordsPerSecond: 7, lastWriteMs: 5 }
+
+test.each([
+  ['new records give a rate, and make the last write unknown', 130, 3000, 10, undefined],
+  ['an idle partition keeps its last write', 100, 600_000, 0, 5],
+  ['a second look at once keeps the rate', 101, 10, 7, undefined],
+  ['a look after a long time gives no rate', 130, 600_000, undefined, undefined],
+  ['a log that was cut starts anew', 90, 3000, undefined, undefined]
+])('%s', (_, end, atMs, recordsPerSecond, lastWriteMs) => {
+  expect(nextActivity(before, end, atMs)).toMatchObject({ recordsPerSecond, lastWriteMs })
+})

@@ -1,0 +1,113 @@
+import type { ConfigChanged, ConfigEdit, ConfigPreview, ConfigRow } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import {
+  ActDialog,
+  api,
+  Callout,
+  Checkbox,
+  commandLine,
+  Facts,
+  notify,
+  path,
+  Select,
+  Sentence,
+  Text,
+  TextField,
+  usePreview
+} from '../../ui/index.ts'
+import { measureOf, withoutUnit } from './amounts.ts'
+import { ConfigValue } from './config-value.tsx'
+
+export interface ConfigOwner {
+  readonly type: 'topic' | 'broker'
+  readonly name: string
+}
+
+export const configsPath = ({ type, name }: ConfigOwner): string => path`configs/${type}/${name}`
+
+interface Props {
+  readonly owner: ConfigOwner
+  readonly config: ConfigRow
+  readonly onClose: () => void
+}
+
+/** Changes one config. The button waits until the preview of exactly this value is shown. */
+export function EditConfig({ owner, config, onClose }: Props) {
+  const { key, value, isOwn, isSecret, fallback } = config
+  const [typed, setTyped] = useState(value ?? '')
+  const [isReset, setReset] = useState(false)
+  const edit = { key, from: isOwn ? value : null, to: isReset ? null : withoutUnit(key, typed) }
+  const isChanged = edit.to !== (value ?? '')
+  const preview = usePreview<ConfigPreview>(`${configsPath(owner)}/preview`, isChanged ? edit : undefined)
+  const { refusal, effects = [] } = preview.data ?? {}
+  const setting = isReset ? key : `${key}=${isSecret ? 'SECRET' : edit.to}`
+  return (
+    <ActDialog
+      title={`Edit ${key}`}
+      act={`${isReset ? 'Reset' : 'Set'} ${key}`}
+      danger={effects.some(({ isHarmful }) => isHarmful)}
+      disabled={!preview.isCurrent || refusal !== null}
+      command={commandLine('gregor', 'configs', isReset ? 'unset' : 'set', owner.type, owner.name, setting)}
+      onAct={() => change(owner, edit)}
+      onClose={onClose}
+    >
+      <p class="muted">
+        <Text value={config.doc} />
+      </p>
+      <ValueField
+        config={config}
+        value={isReset ? (fallback.value ?? '') : typed}
+        disabled={isReset}
+        error={refusal ?? preview.error?.message}
+        onChange={setTyped}
+      />
+      {isOwn && <Checkbox label="Back to default" value={isReset} onChange={setReset} />}
+      <div class={isChanged && !preview.isCurrent ? 'stack stale' : 'stack'} role="status">
+        <Facts
+          list
+          facts={{
+            Now: <ConfigValue config={config} value={value} />,
+            Afterwards: isChanged ? (
+              <ConfigValue config={config} value={edit.to ?? fallback.value} />
+            ) : (
+              <span class="muted">the same</span>
+            )
+          }}
+        />
+        {effects.map(({ text, isHarmful }) => (
+          <Callout key={text} tone={isHarmful ? 'warn' : 'info'}>
+            <Sentence value={text} />
+          </Callout>
+        ))}
+      </div>
+    </ActDialog>
+  )
+}
+
+async function change(owner: ConfigOwner, edit: ConfigEdit): Promise<void> {
+  const { undo } = await api.patch<ConfigChanged>(configsPath(owner), edit)
+  notify(`Changed ${edit.key} of ${owner.type} ${owner.name}.`, {
+    undo: undo === null ? undefined : () => api.patch(configsPath(owner), undo)
+  })
+}
+
+interface ValueFieldProps {
+  readonly config: ConfigRow
+  readonly value: string
+  readonly disabled: boolean
+  readonly error: string | undefined
+  readonly onChange: (value: string) => void
+}
+
+function ValueField({ config: { key, value, choices, allowed, isSecret }, ...field }: ValueFieldProps) {
+  if (choices !== null) {
+    // The value in force is always among the options, or another would seem to be set.
+    const options = [...new Set([...choices, value ?? '', field.value])].map(
+      (choice) => [choice, choice || '(empty)'] as const
+    )
+    return <Select label="Value" options={options} {...field} />
+  }
+  const example = measureOf(key)?.example
+  const hint = <Sentence value={`${allowed}.${example === undefined ? '' : ` Units work too: ${example}.`}`} />
+  return <TextField mono label="Value" secret={isSecret} hint={hint} {...field} />
+}

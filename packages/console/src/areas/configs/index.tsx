@@ -1,0 +1,131 @@
+import type { ConfigList, ConfigRow } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import {
+  Badge,
+  Button,
+  Checkbox,
+  type Column,
+  Empty,
+  Loaded,
+  plural,
+  query,
+  SearchField,
+  setQuery,
+  Table,
+  Text,
+  useResource
+} from '../../ui/index.ts'
+import { ConfigValue } from './config-value.tsx'
+import { type ConfigOwner, configsPath, EditConfig } from './edit-config.tsx'
+
+const whyFixed = {
+  'at once': undefined,
+  restart: 'Set it in the properties file, and restart the broker',
+  none: 'It has no effect in Gregor'
+}
+
+const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
+
+/** What somebody has set comes first, and what has no effect last. */
+const rankOf = (config: ConfigRow): number =>
+  [config.isOwn, isSet(config), config.effect !== 'none', true].indexOf(true)
+
+/** The configs of a topic or a broker. */
+export function Configs(owner: ConfigOwner) {
+  const resource = useResource<ConfigList>(configsPath(owner), { everyMs: 10_000 })
+  return <Loaded resource={resource}>{(list) => <ConfigTable owner={owner} list={list} />}</Loaded>
+}
+
+function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {
+  // The row as it was when the dialog opened, so that a change by somebody else is noticed.
+  const [edited, setEdited] = useState<ConfigRow | undefined>(undefined)
+  const search = query.value.get('search') ?? ''
+  const onlySet = query.value.has('set')
+  const has = (text: string): boolean => text.toLowerCase().includes(search.trim().toLowerCase())
+  const found = list.configs
+    .filter((config) => (has(config.key) || has(config.doc)) && (!onlySet || isSet(config)))
+    .toSorted((a, b) => Number(has(b.key)) - Number(has(a.key)) || rankOf(a) - rankOf(b))
+  const edit = (config: ConfigRow) => (
+    <Button
+      small
+      changes
+      label={`Edit ${config.key}`}
+      denied={list.denied.change}
+      off={config.isOwn ? undefined : whyFixed[config.effect]}
+      onClick={() => setEdited(config)}
+    >
+      Edit
+    </Button>
+  )
+  return (
+    <>
+      <div class="toolbar">
+        <SearchField
+          label="Search configs"
+          value={search}
+          onChange={(text) => setQuery({ search: text || undefined })}
+        />
+        <Checkbox label="Hide defaults" value={onlySet} onChange={(isOn) => setQuery({ set: isOn || undefined })} />
+        <span class="muted push" role="status">
+          {plural(found.length, 'config')}
+        </span>
+      </div>
+      <Table
+        label="Configs"
+        columns={[...columns, { title: 'Change', kind: 'actions', cell: edit }]}
+        rows={found}
+        rowKey={({ key }) => key}
+        pageSize={50}
+        empty={<Empty title={search === '' ? 'All configs have their defaults' : `No config mentions "${search}"`} />}
+      />
+      {edited && <EditConfig owner={owner} config={edited} onClose={() => setEdited(undefined)} />}
+    </>
+  )
+}
+
+const columns: readonly Column<ConfigRow>[] = [
+  {
+    title: 'Config',
+    kind: 'wide',
+    cell: ({ key, doc }) => (
+      <>
+        <strong>
+          <Text value={key} />
+        </strong>
+        <small>
+          <Text value={doc} />
+        </small>
+      </>
+    )
+  },
+  {
+    title: 'Value',
+    cell: (config) => (
+      <>
+        <ConfigValue config={config} value={config.value} />
+        {config.isOwn && (
+          <small>
+            Default: <ConfigValue config={config} value={config.fallback.value} />
+          </small>
+        )}
+      </>
+    )
+  },
+  {
+    title: 'Set by',
+    kind: 'narrow',
+    cell: (config) =>
+      isSet(config) ? (
+        <Badge tone={config.isOwn ? 'info' : 'neutral'}>{config.source}</Badge>
+      ) : (
+        <span class="muted">default</span>
+      )
+  },
+  {
+    title: 'Takes effect',
+    kind: 'narrow',
+    cell: ({ effect }) => (
+      <span class="muted">{{ 'at once': 'at once', restart: 'after a restart', none: 'never' }[effect]}</span>
+    )
+  }
+]

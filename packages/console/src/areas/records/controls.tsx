@@ -1,0 +1,161 @@
+import type { TopicSummary } from '@gregor/console-api/answers'
+import { useSignal, type Signal } from '@preact/signals'
+import { useLayoutEffect } from 'preact/hooks'
+import {
+  Button,
+  Checkbox,
+  nowMs,
+  SearchField,
+  Segments,
+  Select,
+  TextField,
+  timeText,
+  timeZone,
+  zoneText
+} from '../../ui/index.ts'
+import { PartitionSelect } from '../topics/partition-select.tsx'
+import { parseTypedTime, timeExamples } from './typed-time.ts'
+import { changeView, needsPlace, readAs, type View } from './view.ts'
+
+const starts = Object.entries({
+  newest: 'Newest',
+  oldest: 'Oldest',
+  time: 'Time',
+  offset: 'Offset',
+  key: 'Key',
+  live: 'Live'
+})
+const scopes = Object.entries({ all: 'Anywhere', key: 'In keys', value: 'In values', headers: 'In headers' })
+const hashes = Object.entries({ murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' })
+const budgets = Object.entries({ 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' })
+const counts = ['10', '50', '200'].map((count) => [count, `${count} records`] as const)
+const formats = [
+  ['auto', 'What fits best'],
+  ['text', 'Text'],
+  ['hex', 'Hex']
+] as const
+
+/** What is being typed. It follows the address when that changes. */
+function useDraft(text: string, kind = ''): Signal<string> {
+  const draft = useSignal(text)
+  useLayoutEffect(() => void (draft.value = text), [text, kind])
+  return draft
+}
+
+/** A choice applies at once, and typed text with Enter. */
+export function Controls({ topic, view }: { readonly topic: TopicSummary; readonly view: View }) {
+  const { from } = view
+  const search = useDraft(view.search)
+  const place = useDraft(
+    from === 'time' && view.at !== '' ? timeText(Number(view.at)).replace('.000', '') : view.at,
+    from
+  )
+  const problem = useDraft('', from)
+  const hasOptions = useSignal(view.uncommitted !== '')
+
+  function apply(changes: Partial<View> = {}): void {
+    const at = changes.at ?? placeOf(from, place.value)
+    if (at === undefined) problem.value = from === 'time' ? timeExamples : 'An offset is a whole number.'
+    else {
+      problem.value = ''
+      changeView({ search: search.value, at, ...changes })
+    }
+  }
+  function submit(event: Event): void {
+    event.preventDefault()
+    apply()
+  }
+  const field = (name: keyof View) => ({ value: view[name], onChange: (value: string) => apply({ [name]: value }) })
+
+  return (
+    <form class="record-controls" aria-label="Choose records" onSubmit={submit}>
+      <div class="toolbar">
+        <Segments label="Start at" options={starts} value={from} onChange={(start) => apply({ from: start, at: '' })} />
+        {needsPlace(view) && <PlaceField from={from} place={place} problem={problem.value} />}
+        {from === 'key' ? (
+          <Select label="Partition" options={hashes} {...field('hash')} />
+        ) : (
+          <PartitionSelect partitions={topic.partitions} {...field('partition')} />
+        )}
+        <div class="toolbar limits" hidden={from === 'live'}>
+          <Select label="Look through" options={budgets} {...field('look')} />
+          <Select label="Show" options={counts} {...field('show')} />
+        </div>
+      </div>
+      <div class="toolbar">
+        <SearchField
+          label="Filter"
+          placeholder="Filter by text, field.path = value, or /pattern/"
+          value={search.value}
+          onChange={(text) => (search.value = text)}
+        />
+        <Select hideLabel label="Where to search" options={scopes} {...field('scope')} />
+        <Button submit>Search</Button>
+        <Button
+          kind="quiet"
+          icon="settings"
+          expanded={hasOptions.value}
+          onClick={() => (hasOptions.value = !hasOptions.value)}
+        >
+          Options
+        </Button>
+      </div>
+      {hasOptions.value && <Options topic={topic.name} view={view} />}
+    </form>
+  )
+}
+
+/** What was typed, as it stands in the address. Undefined if it cannot be read. */
+function placeOf(from: string, typed: string): string | undefined {
+  if (typed === '' || from === 'key') return typed
+  if (from === 'time') return parseTypedTime(typed, timeZone.value, nowMs())?.toString()
+  return /^\d+$/.exec(typed.replaceAll(/[\s,]/g, ''))?.[0]
+}
+
+function PlaceField({
+  from,
+  place,
+  problem
+}: {
+  readonly from: string
+  readonly place: Signal<string>
+  readonly problem: string
+}) {
+  const label = { time: `From (${zoneText()})`, offset: 'From offset' }[from] ?? 'Exact key'
+  return (
+    <div class="place">
+      <TextField
+        label={label}
+        numeric={from === 'offset'}
+        placeholder={from === 'time' ? '15 min ago' : ''}
+        error={problem || undefined}
+        value={place.value}
+        onChange={(text) => (place.value = text)}
+      />
+    </div>
+  )
+}
+
+function Options({ topic, view }: { readonly topic: string; readonly view: View }) {
+  return (
+    <div class="toolbar options">
+      {(['key', 'value'] as const).map((side) => {
+        const choice = readAs(topic, side)
+        return (
+          <Select
+            key={side}
+            label={`Read ${side}s as`}
+            options={formats}
+            value={choice.value}
+            onChange={(format) => (choice.value = format)}
+          />
+        )
+      })}
+      <Checkbox
+        label="Include uncommitted and aborted records"
+        value={view.uncommitted !== ''}
+        onChange={(isOn) => changeView({ uncommitted: isOn ? 'true' : '' })}
+      />
+    </div>
+  )
+}

@@ -1,0 +1,117 @@
+import type { TopicSummary } from '@gregor/console-api/answers'
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
+import {
+  Button,
+  type ButtonProps,
+  countText,
+  Empty,
+  Loading,
+  Meter,
+  plural,
+  roughCountText,
+  setQuery,
+  Time
+} from '../../ui/index.ts'
+import { Notes, RecordTable } from './record-table.tsx'
+import { Search, type SearchState } from './search.ts'
+import { changeView, type Question } from './view.ts'
+
+interface Props {
+  readonly topic: TopicSummary
+  readonly question: Question
+  /** Undefined while it is being made. */
+  readonly range: string | undefined
+}
+
+const pauses: Partial<Record<NonNullable<SearchState['stop']>, string>> = {
+  budget: 'paused at the limit of "Look through"',
+  stopped: 'stopped',
+  unreadable: 'the rest cannot be read now',
+  replaced: 'paused for your newer search',
+  busy: 'paused, since two other searches run on this broker'
+}
+
+/** One page of the records of a range. */
+export function Found({ topic, question, range }: Props) {
+  const identity = JSON.stringify([question, range])
+  const search = useMemo(() => new Search(topic.name, question, range ?? ''), [identity])
+  useLayoutEffect(() => {
+    if (range !== undefined) search.goOn()
+    return () => search.stop()
+  }, [search])
+  const top = useRef<HTMLDivElement>(null)
+  const state = search.state.value
+  const { rows, stop, rest } = state
+  function turnPage(): void {
+    setQuery({ range: rest }, { replace: false })
+    top.current?.focus()
+  }
+  return (
+    <div class="stack results" ref={top} tabIndex={-1}>
+      <div class="row result-bar">
+        <Progress state={state} order={question.order} />
+        <Button small {...nextStep(search)} />
+      </div>
+      <Notes notes={state.notes} error={state.error} />
+      {rows.length > 0 && <RecordTable key={identity} topic={topic} rows={rows} />}
+      {rows.length === 0 && state.error === undefined && <Nothing state={state} question={question} />}
+      {stop === 'full' && (
+        <div class="more">
+          <Button onClick={turnPage}>{question.order === 'newest' ? 'Older' : 'Newer'} records</Button>
+        </div>
+      )}
+    </div>
+  )
+}
+
+/** It is one button throughout, so that it keeps the focus. */
+function nextStep(search: Search): ButtonProps {
+  const { stop } = search.state.value
+  if (stop === undefined) return { icon: 'pause', children: 'Stop', onClick: () => search.stop() }
+  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Go on', onClick: () => search.goOn() }
+  return { icon: 'refresh', children: 'Refresh', onClick: () => changeView() }
+}
+
+const amountText = (count: bigint): string => (count < 100_000n ? countText(count) : roughCountText(count))
+
+function Progress({ state, order }: { readonly state: SearchState; readonly order: string }) {
+  const { rows, passed, left, reachedMs, stop } = state
+  const pause = stop && pauses[stop]
+  return (
+    <p class="muted" role="status" aria-busy={stop === undefined}>
+      <strong>{plural(rows.length, 'record')}</strong>
+      {rows.length > 1 && `, ${order} first`}
+      {passed + left > 0n && ` · read ${amountText(passed)} of ${amountText(passed + left)}`}
+      {reachedMs !== null && left > 0n && (
+        <>
+          , to <Time ms={reachedMs} />
+        </>
+      )}
+      {pause && ` · ${pause}`}
+    </p>
+  )
+}
+
+function Nothing({
+  state: { stop, passed, left },
+  question
+}: {
+  readonly state: SearchState
+  readonly question: Question
+}) {
+  if (stop === undefined && passed === 0n) return <Loading />
+  if (stop !== 'end') {
+    return (
+      <Empty title="Nothing found so far">
+        <Meter share={Number(passed) / Number(passed + left)}>
+          {stop === undefined ? 'Searching…' : '"Go on" continues from the same place.'}
+        </Meter>
+      </Empty>
+    )
+  }
+  if ('hash' in question && question.hash !== null)
+    return <Empty title="No record matches">The producer of this key may use another hash. Try all partitions.</Empty>
+  if ('key' in question || question.search !== null)
+    return <Empty title="No record matches">The search has read the whole range.</Empty>
+  return <Empty title="No records in this range">They were deleted, compacted or aborted.</Empty>
+}

@@ -1,0 +1,75 @@
+import type { TailProgress, TopicSummary } from '@gregor/console-api/answers'
+import { signal, type Signal, useSignal } from '@preact/signals'
+import { useLayoutEffect, useMemo } from 'preact/hooks'
+import { after, type ApiError, asApiError, Button, Empty, isVisible, path, plural, Status } from '../../ui/index.ts'
+import { type Line, Notes, RecordTable } from './record-table.tsx'
+import { eventsOf, isPassing, retryMs } from './stream.ts'
+import type { Question } from './view.ts'
+
+interface TailState {
+  readonly lines: readonly Line[]
+  readonly notes: readonly string[]
+  readonly seen: number
+  readonly lastEventId?: string | undefined
+  readonly error?: ApiError
+}
+
+const linesMax = 1000
+
+/** Records as they come. A paused or hidden tab holds no connection, and goes on where it was. */
+export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
+  const identity = JSON.stringify(question)
+  const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0 }), [identity])
+  const isPaused = useSignal(false)
+  const isOn = !isPaused.value && isVisible.value
+  useLayoutEffect(() => {
+    const running = new AbortController()
+    if (isOn) void follow(topic.name, question, state, running.signal)
+    return () => running.abort()
+  }, [state, isOn])
+  const { lines, notes, seen, error } = state.value
+  return (
+    <div class="stack results live">
+      <div class="row result-bar">
+        <p class="row">
+          <span role="status">{isOn ? <Connection state={state.value} /> : <Status>Paused</Status>}</span>
+          <span class="muted">· {plural(seen, 'record')} so far</span>
+        </p>
+        <Button small icon={isOn ? 'pause' : 'play'} onClick={() => (isPaused.value = isOn)}>
+          {isOn ? 'Pause' : 'Resume'}
+        </Button>
+      </div>
+      <Notes notes={notes} error={error} />
+      {lines.length === 0 ? (
+        <Empty title="Waiting for records">New ones show here as they are written.</Empty>
+      ) : (
+        <RecordTable key={identity} topic={topic} rows={lines} onTouch={() => (isPaused.value = true)} />
+      )}
+    </div>
+  )
+}
+
+function Connection({ state: { error, lastEventId } }: { readonly state: TailState }) {
+  if (error !== undefined && !isPassing(error)) return <Status tone="bad">Ended</Status>
+  return error === undefined && lastEventId !== undefined ? (
+    <Status tone="ok">Following</Status>
+  ) : (
+    <Status>Connecting</Status>
+  )
+}
+
+async function follow(topic: string, question: Question, state: Signal<TailState>, abort: AbortSignal): Promise<void> {
+  const body = { ...question, lastEventId: state.peek().lastEventId }
+  try {
+    for await (const { id, data } of eventsOf<TailProgress>(path`topics/${topic}/records/tail`, body, abort)) {
+      const { rows, skipped, notes } = data
+      const lines = [...rows, ...(skipped === null ? [] : [skipped]), ...state.peek().lines].slice(0, linesMax)
+      state.value = { lines, notes, seen: state.peek().seen + rows.length, lastEventId: id }
+    }
+  } catch (thrown) {
+    if (abort.aborted) return
+    const error = asApiError(thrown)
+    state.value = { ...state.peek(), error }
+    if (isPassing(error)) after(retryMs, () => void follow(topic, question, state, abort))
+  }
+}

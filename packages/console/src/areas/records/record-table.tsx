@@ -1,0 +1,170 @@
+import type { RecordPlace, RecordRow, TailProgress, TopicSummary } from '@gregor/console-api/answers'
+import { type Signal, useSignal } from '@preact/signals'
+import type { ComponentChildren } from 'preact'
+import {
+  type ApiError,
+  Badge,
+  Button,
+  Callout,
+  Checkbox,
+  type Column,
+  countText,
+  currentPath,
+  DialogButton,
+  plural,
+  query,
+  Sentence,
+  Table,
+  Time,
+  timeZone,
+  withQuery
+} from '../../ui/index.ts'
+import { DatumLine } from './datum.tsx'
+import { RecordDetail } from './record-detail.tsx'
+import { Resend } from './resend.tsx'
+
+type Skipped = NonNullable<TailProgress['skipped']>
+
+/** A record, or what a live tail has left out at this place. */
+export type Line = RecordRow | Skipped
+
+interface Props {
+  readonly topic: TopicSummary
+  readonly rows: readonly Line[]
+  /** Called when a row is opened or selected. */
+  readonly onTouch?: () => void
+}
+
+type Marks = Signal<ReadonlySet<string>>
+
+const isRecord = (line: Line): line is RecordRow => 'offset' in line
+const idOf = (line: RecordPlace | Skipped): string =>
+  'offset' in line ? `${line.partition}:${line.offset}` : line.range
+const nameOf = ({ partition, offset }: RecordPlace): string => `offset ${offset} of partition ${partition}`
+const ofRecord = (cell: (row: RecordRow) => ComponentChildren) => (line: Line) => isRecord(line) && cell(line)
+
+const contentColumns: readonly Column<Line>[] = [
+  { title: 'Partition', kind: 'narrow', cell: ofRecord(({ partition }) => String(partition)) },
+  { title: 'Offset', kind: 'narrow', cell: ofRecord(({ offset }) => offset) },
+  { title: 'Key', cell: ofRecord(({ key }) => <DatumLine datum={key} />) },
+  {
+    title: 'Value',
+    kind: 'wide',
+    cell: (line) => (isRecord(line) ? <DatumLine datum={line.value} /> : <SkippedLink skipped={line} />)
+  },
+  {
+    title: 'Format',
+    kind: 'narrow',
+    cell: ofRecord(({ value }) => value.format !== 'null' && <Badge>{value.format}</Badge>)
+  }
+]
+
+export function RecordTable({ topic, rows, onTouch }: Props) {
+  const opened: Marks = useSignal(new Set())
+  const selected: Marks = useSignal(new Set())
+  function toggle(marks: Marks, row: RecordRow): void {
+    const next = new Set(marks.value)
+    if (!next.delete(idOf(row))) next.add(idOf(row))
+    marks.value = next
+    onTouch?.()
+  }
+  const [openIds, selectedIds] = [opened.value, selected.value]
+  const opener = (row: RecordRow) => (
+    <Button
+      small
+      kind="quiet"
+      icon={openIds.has(idOf(row)) ? 'down' : 'right'}
+      expanded={openIds.has(idOf(row))}
+      onClick={() => toggle(opened, row)}
+    >
+      <Time ms={row.timestamp} />
+      <span class="unseen">{nameOf(row)}</span>
+    </Button>
+  )
+  const selector = (row: RecordRow) => (
+    <Checkbox
+      hideLabel
+      label={`Select ${nameOf(row)}`}
+      value={selectedIds.has(idOf(row))}
+      onChange={() => toggle(selected, row)}
+    />
+  )
+  const columns: Column<Line>[] = [
+    { title: timeZone.value === 'utc' ? 'Time (UTC)' : 'Local time', kind: 'narrow', cell: ofRecord(opener) },
+    ...contentColumns,
+    { title: 'Select', kind: 'actions', cell: ofRecord(selector) }
+  ]
+  const detail = ofRecord((row) => openIds.has(idOf(row)) && <RecordDetail topic={topic} place={row} />)
+  return (
+    <div class="stack records" onClick={openByClick}>
+      <Table label="Records" columns={columns} rows={rows} rowKey={idOf} detail={detail} pageSize={rows.length} />
+      <Selection topic={topic.name} rows={rows.filter(isRecord)} selected={selected} />
+    </div>
+  )
+}
+
+/** With a mouse the whole row opens, unless text is being marked. */
+function openByClick({ target }: Event): void {
+  if (!(target instanceof Element) || target.closest('a, button, label') !== null || getSelection()?.type === 'Range')
+    return
+  target.closest('[data-row]')?.querySelector('button')?.click()
+}
+
+function SkippedLink({ skipped: { count, range } }: { readonly skipped: Skipped }) {
+  const href = withQuery(`#${currentPath.value}`, { ...Object.fromEntries(query.value), from: undefined, range })
+  return (
+    <a href={href}>
+      {countText(count)} more came with these{query.value.has('search') && ', not searched'}
+    </a>
+  )
+}
+
+function Selection({
+  topic,
+  rows,
+  selected
+}: {
+  readonly topic: string
+  readonly rows: readonly RecordRow[]
+  readonly selected: Marks
+}) {
+  const chosen = rows.filter((row) => selected.value.has(idOf(row)))
+  const select = (places: readonly RecordPlace[]): void => void (selected.value = new Set(places.map(idOf)))
+  if (chosen.length === 0) return null
+  return (
+    <div class="row card selection">
+      <strong role="status">{plural(chosen.length, 'record')} selected</strong>
+      <Button small kind="quiet" onClick={() => select(rows)}>
+        Select all
+      </Button>
+      <Button small kind="quiet" onClick={() => select([])}>
+        Clear
+      </Button>
+      <DialogButton
+        small
+        changes
+        kind="primary"
+        dialog={(close) => <Resend topic={topic} records={chosen} onLeft={select} onClose={close} />}
+      >
+        Resend
+      </DialogButton>
+    </div>
+  )
+}
+
+export function Notes({ notes, error }: { readonly notes: readonly string[]; readonly error?: ApiError | undefined }) {
+  return (
+    <>
+      {error && (
+        <Callout tone="bad">
+          <Sentence value={error.message} />
+        </Callout>
+      )}
+      {notes.map((note) => (
+        <Callout key={note} tone="warn">
+          <Sentence value={note} />
+        </Callout>
+      ))}
+    </>
+  )
+}

@@ -1,0 +1,85 @@
+import type { RecordRange, TopicSummary } from '@gregor/console-api/answers'
+import { useLayoutEffect, useState } from 'preact/hooks'
+import { Command, commandLine, Empty, Loaded, path, query, setQuery, Text, useResource } from '../../ui/index.ts'
+import { Controls } from './controls.tsx'
+import { Found } from './found.tsx'
+import { Live } from './live.tsx'
+import { Notes } from './record-table.tsx'
+import { timeExamples } from './typed-time.ts'
+import { currentView, needsPlace, questionOf, type View } from './view.ts'
+
+interface Props {
+  readonly topic: TopicSummary
+  readonly view: View
+}
+
+const prompts: Readonly<Record<string, string>> = {
+  time: timeExamples,
+  offset: 'Type an offset. Each partition counts its own.',
+  key: 'Type a key. Its hash tells the partition, so only that one is read.'
+}
+
+export function Records({ topic }: Pick<Props, 'topic'>) {
+  const view = currentView()
+  if (topic.denied.read !== undefined) {
+    return (
+      <Empty title="You may not read these records">
+        <Text value={`No right: ${topic.denied.read}`} />
+      </Empty>
+    )
+  }
+  return (
+    <>
+      <Controls topic={topic} view={view} />
+      <Results topic={topic} view={view} />
+    </>
+  )
+}
+
+function Results({ topic, view }: Props) {
+  if (view.from === 'live') return <Live topic={topic} question={questionOf(topic.name, view)} />
+  if (needsPlace(view) && view.at === '')
+    return <Empty title={`Which ${view.from}?`}>{prompts[view.from]} Then press Enter.</Empty>
+  return <Ranged topic={topic} view={view} />
+}
+
+/** Asks for a range until there is one with records, and then fixes it in the address. */
+function Ranged({ topic, view }: Props) {
+  const question = questionOf(topic.name, view)
+  const range = query.value.get('range') ?? undefined
+  const jump = useResource<RecordRange>(range === undefined ? path`topics/${topic.name}/records/range` : undefined, {
+    body: question
+  })
+  const [notes, setNotes] = useState<readonly string[]>([])
+  useLayoutEffect(() => {
+    if (jump.data === undefined) return
+    setNotes(jump.data.notes)
+    if (jump.data.range !== '') setQuery({ range: jump.data.range })
+  }, [jump.data])
+  const isVoid = jump.error !== undefined || jump.data?.range === ''
+  return (
+    <>
+      <Notes notes={notes} />
+      {isVoid ? (
+        <Loaded resource={jump}>{() => notes.length === 0 && <NoRecords topic={topic} view={view} />}</Loaded>
+      ) : (
+        <Found topic={topic} question={question} range={range} />
+      )}
+    </>
+  )
+}
+
+function NoRecords({ topic, view }: Props) {
+  if (view.from === 'key')
+    return (
+      <Empty title="The partition of this key is empty">Its producer may use another hash. Try all partitions.</Empty>
+    )
+  if (needsPlace(view)) return <Empty title={`No records from this ${view.from} on`} />
+  if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
+  return (
+    <Empty title="No records yet">
+      <p>Write one with the button above, or from a shell. It shows here by itself.</p>
+      <Command line={`echo hello | ${commandLine('gregor', 'produce', topic.name)}`} />
+    </Empty>
+  )
+}

@@ -1,0 +1,50 @@
+import type { RecordPlace, ResentRecords } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import { ActDialog, api, Checkbox, notify, path, plural } from '../../ui/index.ts'
+import { resendCommand } from './commands.ts'
+import { TopicField } from './topic-field.tsx'
+
+interface Props {
+  readonly topic: string
+  readonly records: readonly RecordPlace[]
+  /** Gets those that were not written, so that another try repeats none of the others. */
+  readonly onLeft: (records: readonly RecordPlace[]) => void
+  readonly onClose: () => void
+}
+
+/** The usual endings of dead-letter topics. */
+const deadLetters = /[._-](?:dl[qt]|dead[._-]?letters?)$/i
+
+export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
+  const [to, setTo] = useState(topic.replace(deadLetters, ''))
+  const [keepsPartition, setKeepsPartition] = useState(false)
+  const records = rows.map(({ partition, offset }) => ({ partition, offset }))
+  async function resend(): Promise<void> {
+    const { written, failure, left } = await api.post<ResentRecords>(path`topics/${topic}/records/resend`, {
+      to,
+      keepsPartition,
+      records
+    })
+    const done = `Resent ${plural(written, 'record')} to ${to}.`
+    onLeft(left)
+    if (failure !== null) throw new Error(`${done} The others are still selected: ${failure}`)
+    notify(done)
+  }
+  return (
+    <ActDialog
+      title="Resend records"
+      act={`Resend ${plural(records.length, 'record')}`}
+      command={resendCommand({ topic, to, keepsPartition, records })}
+      onAct={resend}
+      onClose={onClose}
+    >
+      <p class="muted">Keys, values and headers are copied byte for byte, with the time of now. The originals stay.</p>
+      <TopicField value={to} onChange={setTo} />
+      <Checkbox
+        label="Keep the partition, rather than choose it by the key"
+        value={keepsPartition}
+        onChange={setKeepsPartition}
+      />
+    </ActDialog>
+  )
+}

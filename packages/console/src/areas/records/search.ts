@@ -1,0 +1,72 @@
+import type { ScanProgress, ScanStop } from '@gregor/console-api/answers'
+import { signal, type Signal } from '@preact/signals'
+import { after, type ApiError, asApiError, path } from '../../ui/index.ts'
+import { eventsOf, isPassing, retryMs } from './stream.ts'
+import type { Question } from './view.ts'
+
+export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest' | 'reachedMs'> {
+  readonly passed: bigint
+  readonly left: bigint
+  /** Undefined while it runs. */
+  readonly stop?: ScanStop | 'stopped' | undefined
+  readonly error?: ApiError | undefined
+}
+
+const notesMax = 5
+
+/** The scans that fill one page. Whatever ends one, the rows stay, and the next goes on from the same place. */
+export class Search {
+  readonly state: Signal<SearchState>
+  readonly #topic: string
+  readonly #question: Question
+  #running = new AbortController()
+
+  constructor(topic: string, question: Question, range: string) {
+    this.#topic = topic
+    this.#question = question
+    this.state = signal({ rows: [], notes: [], rest: range, reachedMs: null, passed: 0n, left: 0n })
+  }
+
+  goOn(): void {
+    this.#running.abort()
+    this.#running = new AbortController()
+    const abort = this.#running.signal
+    this.#update({ stop: undefined })
+    this.#scan(abort).catch((thrown: unknown) => {
+      if (abort.aborted) return
+      const error = asApiError(thrown)
+      this.#update({ error, stop: isPassing(error) ? undefined : 'stopped' })
+      if (isPassing(error))
+        abort.addEventListener(
+          'abort',
+          after(retryMs, () => this.goOn())
+        )
+    })
+  }
+
+  stop(): void {
+    this.#running.abort()
+    this.#update({ stop: 'stopped' })
+  }
+
+  async #scan(abort: AbortSignal): Promise<void> {
+    const before = this.state.peek()
+    const body = { ...this.#question, range: before.rest, rowsMax: this.#question.rowsMax - before.rows.length }
+    if (body.rowsMax === 0) return this.#update({ stop: 'full', error: undefined })
+    for await (const { data } of eventsOf<ScanProgress>(path`topics/${this.#topic}/records/scan`, body, abort)) {
+      const { rows, notes } = this.state.peek()
+      this.state.value = {
+        ...data,
+        rows: [...rows, ...data.rows],
+        notes: [...new Set([...notes, ...data.notes])].slice(-notesMax),
+        passed: before.passed + BigInt(data.passed),
+        left: BigInt(data.left)
+      }
+      if (data.stop !== undefined) return
+    }
+  }
+
+  #update(changes: Partial<SearchState>): void {
+    this.state.value = { ...this.state.peek(), ...changes }
+  }
+}

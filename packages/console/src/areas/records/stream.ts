@@ -1,0 +1,36 @@
+import { api, ApiError } from '../../ui/index.ts'
+import { EventParser } from './event-parser.ts'
+
+/** The events of a stream. It never ends by itself: a reader leaves after the last event, so an end is a failure. */
+export async function* eventsOf<Data>(
+  path: string,
+  body: object,
+  abort: AbortSignal
+): AsyncGenerator<{ data: Data; id: string | undefined }> {
+  const lost = (): never => {
+    throw new ApiError(0, 'The connection to the broker was lost.')
+  }
+  const response = await api
+    .open('POST', path, body, abort)
+    .catch((error: ApiError) => (error.status === 0 ? lost() : Promise.reject(error)))
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
+  const parser = new EventParser()
+  for (;;) {
+    const { value = lost() } = await reader.read().catch(lost)
+    for (const { event, id, data } of parser.push(value)) {
+      abort.throwIfAborted()
+      if (event === 'error') throw failureOf(data)
+      if (event === undefined) yield { id, data: JSON.parse(data) as Data }
+    }
+  }
+}
+
+function failureOf(data: string): ApiError {
+  const failure = JSON.parse(data) as { error_code: number; message: string }
+  return new ApiError(failure.error_code, failure.message)
+}
+
+/** The broker or a proxy before it may answer again in a moment. */
+export const isPassing = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
+
+export const retryMs = 1000

@@ -1,0 +1,17 @@
+import type { TopicList } from '@gregor/console-api/answers'
+import { TextField, useResource } from '../../ui/index.ts'
+
+const suggestionsMax = 20
+
+export function TopicField(field: { readonly value: string; readonly onChange: (topic: string) => void }) {
+  const topics = useResource<TopicList>('topics', { everyMs: 0 }).data?.topics ?? []
+  const fitting = topics.filter(({ name, isInternal }) => !isInternal && name.includes(field.value))
+  return (
+    <TextField
+      required
+      label="To topic"
+      suggestions={fitting.slice(0, suggestionsMax).map(({ name }) => name)}
+      {...field}
+    />
+  )
+}

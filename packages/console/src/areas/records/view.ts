@@ -1,0 +1,63 @@
+import type { ReadAs } from '@gregor/console-api/answers'
+import type { Signal } from '@preact/signals'
+import { preference, query, setQuery } from '../../ui/index.ts'
+
+const defaults = {
+  /** `newest`, `oldest`, `time`, `offset`, `key` or `live`. */
+  from: 'newest',
+  /** The time in milliseconds, the offset or the key. */
+  at: '',
+  partition: '',
+  hash: 'murmur2',
+  search: '',
+  scope: 'all',
+  /** MiB to look through. */
+  look: '256',
+  show: '50',
+  uncommitted: ''
+}
+
+/** What the page shows. It stands in the address, beside the `range` of offsets that it has led to. */
+export type View = Readonly<typeof defaults>
+
+export const currentView = (): View => ({ ...defaults, ...Object.fromEntries(query.value) })
+
+/** Gives up the range, so that a new one is made. */
+export function changeView(changes: Partial<View> = {}): void {
+  const changed = Object.entries(changes).map(
+    ([name, value]) => [name, value === defaults[name as keyof View] ? undefined : value] as const
+  )
+  setQuery({ ...Object.fromEntries(changed), range: undefined })
+}
+
+export const needsPlace = ({ from }: View): boolean => ['time', 'offset', 'key'].includes(from)
+
+/** This browser keeps the choice for each topic. */
+export const readAs = (topic: string, side: 'key' | 'value'): Signal<ReadAs> =>
+  preference<ReadAs>(`${side}-as.${topic}`, 'auto')
+
+export const formatsOf = (topic: string) => ({
+  keyAs: readAs(topic, 'key').value,
+  valueAs: readAs(topic, 'value').value
+})
+
+/** The view as the routes for ranges, scans and tails take it. */
+export function questionOf(topic: string, view: View) {
+  const { from, at } = view
+  return {
+    ...formatsOf(topic),
+    ...(from === 'time' && { timeMs: at }),
+    ...(from === 'offset' && { offset: at }),
+    ...(from === 'key'
+      ? { key: at, hash: view.hash === 'none' ? null : view.hash }
+      : { partition: view.partition || null }),
+    order: from === 'newest' || from === 'key' ? 'newest' : 'oldest',
+    search: view.search || null,
+    scope: view.scope,
+    uncommitted: view.uncommitted !== '',
+    rowsMax: Number(view.show),
+    bytesMax: Number(view.look) * 2 ** 20
+  }
+}
+
+export type Question = ReturnType<typeof questionOf>

@@ -1,0 +1,66 @@
+import type { RecordDraft, RecordPlace } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import { ActDialog, api, apiUrl, notify, nowMs, path, TextField, timeZone, zoneText } from '../../ui/index.ts'
+import { writeCommand } from './commands.ts'
+import { DatumFields, emptyDatum, HeaderFields } from './draft-fields.tsx'
+import { TopicField } from './topic-field.tsx'
+import { parseTypedTime, timeExamples } from './typed-time.ts'
+import { changeView, currentView } from './view.ts'
+
+interface Props {
+  readonly topic: string
+  readonly draft?: RecordDraft
+  readonly onClose: () => void
+}
+
+const blank: RecordDraft = { key: { ...emptyDatum, isNull: true }, value: emptyDatum, headers: [] }
+
+export function WriteRecord({ topic, draft = blank, onClose }: Props) {
+  const [key, setKey] = useState(draft.key)
+  const [value, setValue] = useState(draft.value)
+  const [headers, setHeaders] = useState(draft.headers)
+  const [to, setTo] = useState(topic)
+  const [partition, setPartition] = useState('')
+  const [time, setTime] = useState('')
+  const timestamp = parseTypedTime(time, timeZone.value, nowMs())
+  const isTimeWrong = time !== '' && timestamp === undefined
+  const record = { key, value, headers, partition: partition || undefined, timestamp }
+  const address = path`topics/${to}/records`
+  async function write(): Promise<void> {
+    const place = await api.post<RecordPlace>(address, record)
+    notify(`Wrote offset ${place.offset} of ${to}-${place.partition}.`)
+    if (to === topic && currentView().from === 'newest') changeView()
+  }
+  return (
+    <ActDialog
+      wide
+      title="Write a record"
+      act={`Write to ${to}`}
+      disabled={isTimeWrong}
+      command={writeCommand(to, record, new URL(apiUrl(address), location.href).href)}
+      onAct={write}
+      onClose={onClose}
+    >
+      <DatumFields name="Key" rows={1} usualSubject={`${to}-key`} draft={key} onChange={setKey} />
+      <DatumFields name="Value" rows={6} usualSubject={`${to}-value`} draft={value} onChange={setValue} />
+      <HeaderFields headers={headers} onChange={setHeaders} />
+      <div class="columns">
+        <TopicField value={to} onChange={setTo} />
+        <TextField
+          numeric
+          label="To partition"
+          placeholder={key.isNull ? 'Any' : 'By the key'}
+          value={partition}
+          onChange={setPartition}
+        />
+        <TextField
+          label={`Timestamp (${zoneText()})`}
+          placeholder="Now"
+          error={isTimeWrong ? timeExamples : undefined}
+          value={time}
+          onChange={setTime}
+        />
+      </div>
+    </ActDialog>
+  )
+}

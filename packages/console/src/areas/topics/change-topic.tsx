@@ -1,0 +1,128 @@
+import type { TopicPartitionRow, TopicSummary } from '@gregor/console-api/answers'
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActDialog, api, Callout, commandLine, navigate, notify, path, plural, TextField } from '../../ui/index.ts'
+import { PartitionSelect } from './partition-select.tsx'
+
+interface Props {
+  readonly topic: TopicSummary
+  readonly onClose: () => void
+}
+
+export function DeleteTopic({ topic: { name }, facts, onClose }: Props & { readonly facts: ComponentChildren }) {
+  async function remove(): Promise<void> {
+    // Not by `api.delete`, after which this page would read the topic again.
+    await api.open('DELETE', path`topics/${name}`)
+    notify(`Deleted ${name}.`)
+    navigate('#/topics', { replace: true })
+  }
+  return (
+    <ActDialog
+      danger
+      title={`Delete ${name}`}
+      act={`Delete ${name} for ever`}
+      confirmName={name}
+      command={commandLine('gregor', 'topics', 'delete', name)}
+      onAct={remove}
+      onClose={onClose}
+    >
+      <Callout tone="warn">The topic, its records and the offsets that groups have in it are deleted for ever.</Callout>
+      {facts}
+    </ActDialog>
+  )
+}
+
+export function AddPartitions({ topic: { name, partitions: before }, onClose }: Props) {
+  const [partitions, setPartitions] = useState(String(before + 1))
+  const added = /^\d+$/.test(partitions) ? Number(partitions) - before : 0
+  async function grow(): Promise<void> {
+    await api.post(path`topics/${name}/partitions`, { partitions })
+    notify(`Topic ${name} has ${plural(partitions, 'partition')} now.`)
+  }
+  return (
+    <ActDialog
+      title={`Add partitions to ${name}`}
+      act={`Add ${added > 0 ? plural(added, 'partition') : 'partitions'}`}
+      disabled={added <= 0}
+      command={commandLine('gregor', 'topics', 'alter', name, '--partitions', partitions)}
+      onAct={grow}
+      onClose={onClose}
+    >
+      <TextField
+        numeric
+        label="Partitions in all"
+        hint={`More than the ${before} that it has now.`}
+        value={partitions}
+        onChange={setPartitions}
+      />
+      <Callout tone="warn">
+        Partitions cannot be removed again. Keys move to other partitions, so a new record of a key may be read before
+        an old one.
+      </Callout>
+    </ActDialog>
+  )
+}
+
+export function DeleteRecords({
+  topic,
+  partitions,
+  onClose
+}: Props & { readonly partitions: readonly TopicPartitionRow[] }) {
+  const { name } = topic
+  const [partition, setPartition] = useState('')
+  const [typed, setTyped] = useState('')
+  const chosen = partitions.find((row) => String(row.partition) === partition)
+  const before = chosen === undefined ? '' : typed.trim()
+  const isValid = before === '' || (/^\d+$/.test(before) && BigInt(before) <= BigInt(chosen?.end ?? 0))
+  const bounds = chosen && `An offset from ${chosen.start ?? 0} to ${chosen.end ?? 'its end'}.`
+  async function trim(): Promise<void> {
+    await api.delete(path`topics/${name}/records`, { partition: partition || null, before: before || null })
+    notify(`Deleted records of ${name}.`)
+  }
+  return (
+    <ActDialog
+      danger
+      title={`Delete records of ${name}`}
+      act="Delete for ever"
+      confirmName={name}
+      disabled={!isValid}
+      command={commandLine(
+        'gregor',
+        'topics',
+        'trim',
+        name,
+        '--before',
+        before || 'latest',
+        ...(chosen ? ['--partition', partition] : [])
+      )}
+      onAct={trim}
+      onClose={onClose}
+    >
+      <div class="columns">
+        <PartitionSelect partitions={topic.partitions} value={partition} onChange={setPartition} />
+        <TextField
+          numeric
+          label="Before offset"
+          placeholder="The end"
+          disabled={!chosen}
+          hint={bounds}
+          error={isValid ? undefined : bounds}
+          value={before}
+          onChange={setTyped}
+        />
+      </div>
+      {isValid && (
+        <Callout tone="warn">
+          This deletes {plural(recordsBefore(chosen ? [chosen] : partitions, before), 'record')}, also for groups that
+          have not read that far.
+        </Callout>
+      )}
+    </ActDialog>
+  )
+}
+
+function recordsBefore(partitions: readonly TopicPartitionRow[], before: string): bigint {
+  return partitions
+    .map(({ start, end }) => BigInt(before || (end ?? 0)) - BigInt(start ?? 0))
+    .reduce((sum, records) => (records > 0n ? sum + records : sum), 0n)
+}

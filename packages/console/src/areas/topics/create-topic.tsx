@@ -1,0 +1,110 @@
+import type { TopicList } from '@gregor/console-api/answers'
+import { useState } from 'preact/hooks'
+import {
+  ActDialog,
+  api,
+  Command,
+  commandLine,
+  Empty,
+  Form,
+  navigate,
+  notify,
+  path,
+  Select,
+  TextField
+} from '../../ui/index.ts'
+
+const hourMs = 3_600_000
+
+/** The config that each choice sets. */
+const keeping = [
+  ['', 'As the cluster does by default'],
+  [`retention.ms=${hourMs}`, 'For an hour'],
+  [`retention.ms=${24 * hourMs}`, 'For a day'],
+  [`retention.ms=${7 * 24 * hourMs}`, 'For a week'],
+  [`retention.ms=${30 * 24 * hourMs}`, 'For 30 days'],
+  ['retention.ms=-1', 'For ever'],
+  ['cleanup.policy=compact', 'The newest of each key']
+] as const
+
+async function create(name: string, settings: object = {}): Promise<void> {
+  await api.post('topics', { name, ...settings })
+  notify(`Created ${name}.`)
+  navigate(path`#/topics/${name}`)
+}
+
+export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
+  const [typed, setTyped] = useState('')
+  const [partitions, setPartitions] = useState('')
+  const [replicas, setReplicas] = useState('')
+  const [config, setConfig] = useState('')
+  const name = typed.trim()
+  const [key, value] = config.split('=')
+  const settings = {
+    partitions: partitions || null,
+    replicas: replicas || null,
+    configs: config ? [{ key, value }] : []
+  }
+  const options = Object.entries({ '--partitions': partitions, '--replication-factor': replicas, '--config': config })
+  return (
+    <ActDialog
+      title="Create a topic"
+      act={`Create ${name || 'topic'}`}
+      command={commandLine(
+        'gregor',
+        'topics',
+        'create',
+        name || 'NAME',
+        ...options.filter(([, given]) => given).flat()
+      )}
+      onAct={() => create(name, settings)}
+      onClose={onClose}
+    >
+      <TextField
+        required
+        label="Name"
+        hint="Letters, digits, dots, dashes and underscores."
+        value={typed}
+        onChange={setTyped}
+      />
+      <div class="columns">
+        <TextField
+          numeric
+          label="Partitions"
+          placeholder="Default"
+          hint="How many members of a group can read at once."
+          value={partitions}
+          onChange={setPartitions}
+        />
+        <TextField
+          numeric
+          label="Replicas"
+          placeholder="Default"
+          hint="How many brokers keep each record."
+          value={replicas}
+          onChange={setReplicas}
+        />
+      </div>
+      <Select label="Keep records" options={keeping} value={config} onChange={setConfig} />
+    </ActDialog>
+  )
+}
+
+export function FirstTopic({ list: { isFiltered, denied } }: { readonly list: TopicList }) {
+  const [typed, setTyped] = useState('')
+  const name = typed.trim()
+  return (
+    <Empty title={isFiltered ? 'No topics that you may see' : 'No topics yet'}>
+      <p>
+        {isFiltered
+          ? 'A topic shows here once you have the right Describe on it.'
+          : 'A topic holds records of one kind.'}
+      </p>
+      <Form changes act={`Create ${name || 'topic'}`} denied={denied.create} onAct={() => create(name)}>
+        <TextField required label="Name of the first topic" placeholder="orders" value={typed} onChange={setTyped} />
+      </Form>
+      <p>Then write to it, here or from a shell:</p>
+      <Command line={`echo hello | ${commandLine('gregor', 'produce', name || 'orders')}`} />
+    </Empty>
+  )
+}

@@ -1,0 +1,70 @@
+import type { TopicFigures, TopicHealth } from '@gregor/console-api/answers'
+import { Ago, countText, path, roughCountText, sizeText, Status, Text, type Tone } from '../../ui/index.ts'
+
+const healths: Readonly<Record<TopicHealth, readonly [Tone, string]>> = {
+  inSync: ['ok', 'In sync'],
+  underReplicated: ['warn', 'Under-replicated'],
+  underMinIsr: ['bad', 'Refuses writes'],
+  offline: ['bad', 'No leader']
+}
+
+/** Sorts the worst first. */
+export const healthRank = (health: TopicHealth): number => -Object.keys(healths).indexOf(health)
+
+export function Health({ health }: { readonly health: TopicHealth }) {
+  const [tone, words] = healths[health]
+  return <Status tone={tone}>{words}</Status>
+}
+
+export const Unknown = () => <span class="muted">–</span>
+
+export const Count = ({ count }: { readonly count: string | null | undefined }) =>
+  count == null ? <Unknown /> : <>{countText(count)}</>
+
+export function Size({
+  bytes,
+  denied
+}: {
+  readonly bytes: number | null | undefined
+  readonly denied: string | undefined
+}) {
+  if (denied !== undefined)
+    return (
+      <span class="muted" title={`No right: ${denied}`}>
+        no right: Describe
+      </span>
+    )
+  return bytes == null ? <Unknown /> : <>{sizeText(bytes)}</>
+}
+
+interface Props {
+  readonly figures: TopicFigures | undefined
+}
+
+export function Rate({ figures }: Props) {
+  const rate = figures?.recordsPerSecond
+  return rate == null ? <Unknown /> : <span class={rate === 0 ? 'muted' : undefined}>{roughCountText(rate)}</span>
+}
+
+export function LastWrite({ figures }: Props) {
+  const ms = figures?.lastWriteMs
+  if (ms == null) return <Unknown />
+  return ms < 0 ? <span class="muted">no records</span> : <Ago ms={ms} />
+}
+
+/** Links to the groups that are furthest behind. */
+export function Readers({ figures, max }: Props & { readonly max: number }) {
+  if (figures === undefined) return <Unknown />
+  const { groups } = figures
+  if (groups.length === 0) return <span class="muted">none</span>
+  return (
+    <span class="row readers">
+      {groups.slice(0, max).map(({ group }) => (
+        <a key={group} href={path`#/groups/${group}`}>
+          <Text value={group} />
+        </a>
+      ))}
+      {groups.length > max && <span class="muted nowrap">+{groups.length - max} more</span>}
+    </span>
+  )
+}

@@ -1,0 +1,13 @@
+import { Select } from '../../ui/index.ts'
+
+interface Props {
+  readonly partitions: number
+  /** Empty for all. */
+  readonly value: string
+  readonly onChange: (partition: string) => void
+}
+
+export function PartitionSelect({ partitions, ...field }: Props) {
+  const options = Array.from({ length: partitions }, (_, index) => [String(index), String(index)] as const)
+  return <Select label="Partition" options={[['', 'All'], ...options]} {...field} />
+}

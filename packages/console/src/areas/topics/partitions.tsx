@@ -1,0 +1,165 @@
+import type { TopicPartitionRow, TopicPartitions, TopicSummary } from '@gregor/console-api/answers'
+import {
+  Badge,
+  Button,
+  type Column,
+  Command,
+  commandLine,
+  countText,
+  Dialog,
+  DialogButton,
+  Loaded,
+  path,
+  plural,
+  query,
+  setQuery,
+  Table,
+  TextBlock,
+  Time,
+  useResource
+} from '../../ui/index.ts'
+import { AddPartitions, DeleteRecords } from './change-topic.tsx'
+import { Count, Health, healthRank, Size, Unknown } from './figures.tsx'
+
+export function Partitions({ topic }: { readonly topic: TopicSummary }) {
+  const resource = useResource<TopicPartitions>(path`topics/${topic.name}/partitions`)
+  const asked = query.value.get('why')
+  return (
+    <Loaded resource={resource}>
+      {({ partitions, denied }) => (
+        <>
+          <Toolbar topic={topic} partitions={partitions} />
+          <Table
+            label="Partitions"
+            columns={columnsOf(topic.name, denied)}
+            rows={partitions.toSorted((a, b) => healthRank(a.health) - healthRank(b.health))}
+            rowKey={({ partition }) => partition}
+          />
+          {asked !== null && <Why topic={topic.name} partition={asked} />}
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+function Toolbar(props: { readonly topic: TopicSummary; readonly partitions: readonly TopicPartitionRow[] }) {
+  const { topic, partitions } = props
+  const inSync = partitions.filter(({ health }) => health === 'inSync').length
+  const off = topic.keeps?.policy.includes('delete') === false ? 'Only compaction deletes here' : undefined
+  return (
+    <div class="toolbar">
+      <span class="muted" role="status">
+        {countText(inSync)} of {plural(partitions.length, 'partition')} in sync
+      </span>
+      <div class="actions push">
+        <DialogButton
+          changes
+          denied={topic.denied.delete}
+          off={off}
+          dialog={(close) => <DeleteRecords {...props} onClose={close} />}
+        >
+          Delete records
+        </DialogButton>
+        <DialogButton
+          changes
+          denied={topic.denied.grow}
+          dialog={(close) => <AddPartitions topic={topic} onClose={close} />}
+        >
+          Add partitions
+        </DialogButton>
+      </div>
+    </div>
+  )
+}
+
+function columnsOf(topic: string, denied: TopicPartitions['denied']): Column<TopicPartitionRow>[] {
+  return [
+    {
+      title: 'Partition',
+      kind: 'narrow',
+      sortBy: ({ partition }) => partition,
+      cell: ({ partition }) => (
+        <a
+          class="number-link"
+          href={path`#/topics/${topic}?partition=${partition}`}
+          aria-label={`Records of partition ${partition}`}
+        >
+          {partition}
+        </a>
+      )
+    },
+    { title: 'State', sortBy: ({ health }) => healthRank(health), cell: (row) => <State row={row} /> },
+    {
+      title: 'Leader',
+      sortBy: ({ leader }) => leader,
+      cell: ({ leader }) => (leader < 0 ? <Unknown /> : <a href={path`#/brokers/${leader}`}>Broker {leader}</a>)
+    },
+    { title: 'Replicas', cell: (row) => <Replicas row={row} /> },
+    { title: 'Start', kind: 'number', sortBy: ({ start }) => start, cell: ({ start }) => <Count count={start} /> },
+    { title: 'End', kind: 'number', sortBy: ({ end }) => end, cell: ({ end }) => <Count count={end} /> },
+    {
+      title: 'Size',
+      kind: 'number',
+      sortBy: ({ bytes }) => bytes,
+      cell: ({ bytes }) => <Size bytes={bytes} denied={denied.bytes} />
+    },
+    {
+      title: 'Explanation',
+      kind: 'actions',
+      cell: ({ partition }) => (
+        <Button
+          small
+          kind="quiet"
+          label={`Explain partition ${partition}`}
+          denied={denied.why}
+          onClick={() => setQuery({ why: partition })}
+        >
+          Explain
+        </Button>
+      )
+    }
+  ]
+}
+
+function State({ row: { health, gaps, sinceMs } }: { readonly row: TopicPartitionRow }) {
+  return (
+    <>
+      <Health health={health} />
+      {sinceMs !== null && (
+        <span class="muted">
+          {' '}
+          since <Time ms={sinceMs} />
+        </span>
+      )}
+      {gaps.map((gap) => (
+        <small key={gap}>{gap}</small>
+      ))}
+    </>
+  )
+}
+
+function Replicas({ row: { replicas, isr, leader } }: { readonly row: TopicPartitionRow }) {
+  return (
+    <span class="row replicas">
+      {replicas.map((id) =>
+        leader >= 0 && isr.includes(id) ? (
+          <Badge key={id}>{id}</Badge>
+        ) : (
+          <Badge key={id} tone="warn">
+            {id} not in sync
+          </Badge>
+        )
+      )}
+    </span>
+  )
+}
+
+function Why({ topic, partition }: { readonly topic: string; readonly partition: string }) {
+  const why = useResource<{ readonly text: string }>(path`topics/${topic}/partitions/${partition}/why`)
+  return (
+    <Dialog wide title={`Partition ${topic}-${partition}`} onClose={() => setQuery({ why: undefined })}>
+      <Loaded resource={why}>{({ text }) => <TextBlock label="Explanation" value={text} />}</Loaded>
+      <Command line={commandLine('gregor', 'why', `${topic}-${partition}`)} />
+    </Dialog>
+  )
+}

@@ -1,0 +1,143 @@
+import type { TopicFigures, TopicFiguresList, TopicList, TopicRow } from '@gregor/console-api/answers'
+import { useMemo } from 'preact/hooks'
+import {
+  Badge,
+  Callout,
+  Checkbox,
+  type Column,
+  countText,
+  DialogButton,
+  Empty,
+  Loaded,
+  Page,
+  path,
+  plural,
+  query,
+  SearchField,
+  Sentence,
+  setQuery,
+  Table,
+  Text,
+  useResource
+} from '../../ui/index.ts'
+import { CreateTopic, FirstTopic } from './create-topic.tsx'
+import { Count, Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
+
+/** From here on, the leaders are asked less often. */
+const manyPartitions = 1000
+
+export function TopicListPage() {
+  const list = useResource<TopicList>('topics', { everyMs: 5000 })
+  const create = (
+    <DialogButton
+      changes
+      kind="primary"
+      icon="plus"
+      denied={list.data?.denied.create}
+      dialog={(close) => <CreateTopic onClose={close} />}
+    >
+      Create topic
+    </DialogButton>
+  )
+  return (
+    <Page title="Topics" actions={create}>
+      <Loaded resource={list}>{(data) => <Topics list={data} />}</Loaded>
+    </Page>
+  )
+}
+
+function Topics({ list }: { readonly list: TopicList }) {
+  const partitions = list.topics.reduce((sum, topic) => sum + topic.partitions, 0)
+  const figures = useResource<TopicFiguresList>('topic-figures', {
+    everyMs: partitions < manyPartitions ? 3000 : 15_000
+  })
+  const columns = useMemo(() => columnsOf(figures.data), [figures.data])
+  const search = query.value.get('search') ?? ''
+  const showsInternal = query.value.has('internal')
+  const all = list.topics.filter(({ isInternal }) => showsInternal || !isInternal)
+  const words = search.toLowerCase().split(/\s+/)
+  const found = all.filter(({ name }) => words.every((word) => name.toLowerCase().includes(word)))
+  const empty = all.length === 0 ? <FirstTopic list={list} /> : <Empty title={`No topic has "${search}" in its name`} />
+  return (
+    <>
+      <div class="toolbar" hidden={list.topics.length === 0}>
+        <SearchField
+          label="Search topics"
+          value={search}
+          onChange={(text) => setQuery({ search: text || undefined })}
+        />
+        <Checkbox
+          label="Internal topics"
+          value={showsInternal}
+          onChange={(isOn) => setQuery({ internal: isOn || undefined })}
+        />
+        <span class="muted push" role="status">
+          {found.length < all.length && `${countText(found.length)} of `}
+          {plural(all.length, 'topic')}
+        </span>
+      </div>
+      {figures.error && figures.error.status !== 0 && (
+        <Callout tone="warn">
+          Sizes, rates and lags are not up to date. <Sentence value={figures.error.message} />
+        </Callout>
+      )}
+      <Table label="Topics" columns={columns} rows={found} rowKey={({ name }) => name} empty={empty} />
+    </>
+  )
+}
+
+function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
+  const byName = new Map(list?.topics.map((figures) => [figures.name, figures]))
+  const of = ({ name }: TopicRow): TopicFigures | undefined => byName.get(name)
+  const lagOf = (topic: TopicRow) => of(topic)?.groups[0]?.lag
+  return [
+    { title: 'Topic', sortBy: ({ name }) => name, cell: (topic) => <Name topic={topic} /> },
+    {
+      title: 'State',
+      kind: 'narrow',
+      sortBy: ({ health }) => healthRank(health),
+      cell: ({ health }) => <Health health={health} />
+    },
+    {
+      title: 'Partitions',
+      kind: 'number',
+      sortBy: ({ partitions }) => partitions,
+      cell: ({ partitions }) => countText(partitions)
+    },
+    {
+      title: 'Size',
+      kind: 'number',
+      sortBy: (topic) => of(topic)?.bytes,
+      cell: (topic) => <Size bytes={of(topic)?.bytes} denied={list?.denied.bytes} />
+    },
+    {
+      title: 'Records/s',
+      kind: 'number',
+      sortBy: (topic) => of(topic)?.recordsPerSecond,
+      cell: (topic) => <Rate figures={of(topic)} />
+    },
+    {
+      title: 'Last write',
+      kind: 'number',
+      sortBy: (topic) => of(topic)?.lastWriteMs,
+      cell: (topic) => <LastWrite figures={of(topic)} />
+    },
+    {
+      title: 'Groups',
+      sortBy: (topic) => of(topic)?.groups[0]?.group,
+      cell: (topic) => <Readers figures={of(topic)} max={1} />
+    },
+    { title: 'Worst lag', kind: 'number', sortBy: lagOf, cell: (topic) => <Count count={lagOf(topic)} /> }
+  ]
+}
+
+function Name({ topic: { name, isInternal } }: { readonly topic: TopicRow }) {
+  return (
+    <>
+      <a href={path`#/topics/${name}`}>
+        <Text value={name} />
+      </a>{' '}
+      {isInternal && <Badge>internal</Badge>}
+    </>
+  )
+}

@@ -1,0 +1,95 @@
+import type { TopicFiguresList, TopicSummary } from '@gregor/console-api/answers'
+import type { ComponentChildren } from 'preact'
+import {
+  Badge,
+  DialogButton,
+  durationText,
+  Facts,
+  Loaded,
+  Page,
+  path,
+  plural,
+  sizeText,
+  Tabs,
+  useResource
+} from '../../ui/index.ts'
+import { WriteRecord } from '../records/write-record.tsx'
+import { DeleteTopic } from './change-topic.tsx'
+import { Health, LastWrite, Rate, Readers, Size } from './figures.tsx'
+
+interface Props {
+  readonly name: string
+  readonly children: (topic: TopicSummary) => ComponentChildren
+}
+
+/** What all pages of a topic have around them. */
+export function TopicPage({ name, children }: Props) {
+  const resource = useResource<TopicSummary>(path`topics/${name}`)
+  const topic = resource.data
+  const list = useResource<TopicFiguresList>(topic && path`topics/${name}/figures`).data
+  const figures = list?.topics[0]
+  const facts = {
+    Size: <Size bytes={figures?.bytes} denied={list?.denied.bytes} />,
+    'Records/s': <Rate figures={figures} />,
+    'Last write': <LastWrite figures={figures} />,
+    'Read by': <Readers figures={figures} max={3} />
+  }
+  const tabs = [
+    { label: 'Records', href: path`#/topics/${name}` },
+    { label: 'Partitions', href: path`#/topics/${name}/partitions` },
+    { label: 'Configs', href: path`#/topics/${name}/configs` }
+  ]
+  return (
+    <Page
+      title={name}
+      parent={{ label: 'Topics', href: '#/topics' }}
+      badges={topic?.isInternal && <Badge>internal</Badge>}
+      summary={topic && summaryOf(topic)}
+      actions={topic && <Actions topic={topic} facts={<Facts list facts={facts} />} />}
+    >
+      <Loaded resource={resource}>
+        {(loaded) => (
+          <>
+            <Facts facts={{ State: <Health health={loaded.health} />, ...facts }} />
+            <Tabs label="Topic" tabs={tabs} />
+            {children(loaded)}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  )
+}
+
+function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly facts: ComponentChildren }) {
+  return (
+    <>
+      <DialogButton
+        changes
+        denied={topic.denied.delete}
+        dialog={(close) => <DeleteTopic topic={topic} facts={facts} onClose={close} />}
+      >
+        Delete topic
+      </DialogButton>
+      <DialogButton
+        changes
+        kind="primary"
+        icon="plus"
+        denied={topic.denied.write}
+        dialog={(close) => <WriteRecord topic={topic.name} onClose={close} />}
+      >
+        Write record
+      </DialogButton>
+    </>
+  )
+}
+
+function summaryOf({ partitions, replicas, keeps }: TopicSummary): string {
+  const shape = `${plural(partitions, 'partition')} · ${plural(replicas, 'replica')}`
+  if (keeps === null) return shape
+  const what = keeps.policy.includes('compact') ? 'the newest record of each key' : 'records'
+  const limits = [
+    ...(keeps.ms >= 0 && keeps.ms <= Number.MAX_SAFE_INTEGER ? [`for ${durationText(keeps.ms)}`] : []),
+    ...(keeps.bytes >= 0 ? [`up to ${sizeText(keeps.bytes)} a partition`] : [])
+  ]
+  return `${shape} · keeps ${what} ${(keeps.policy.includes('delete') && limits.join(', ')) || 'for ever'}`
+}
