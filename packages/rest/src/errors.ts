@@ -1,5 +1,5 @@
 import { CommandError } from '@gregor/cli/faults'
-import { HttpError, httpErrorOf, type Route } from '@gregor/http'
+import { HttpError, httpErrorOf } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 
 /** The values of `error_code` in Confluent's REST API. Their first three digits are the HTTP status. */
@@ -65,15 +65,3 @@ function codeFor(status: number, kafkaCode: number | undefined): RestCode | unde
   if (status === 400 || status === 409) return RestCode.refusedByKafka
   return status === 500 ? RestCode.kafkaFailed : undefined
 }
-
-/** The route with Confluent's codes in its errors. */
-export const withRestErrors = (route: Route): Route => ({
-  ...route,
-  async handle(request) {
-    try {
-      return await route.handle(request)
-    } catch (error) {
-      throw restErrorOf(error)
-    }
-  }
-})

@@ -1,0 +1,14 @@
+import type { HttpRequest, Part } from '@gregor/http'
+import { refusal, RestCode } from './errors.ts'
+
+/** A limit for requests of one kind that hold memory while they wait. The result counts a request until its end, or refuses it. */
+export function atOnce(countMax: number, what: string): (request: Pick<HttpRequest, 'node' | 'signal'>) => void {
+  const running: Part<{ count: number }> = { open: () => ({ count: 0 }) }
+  return ({ node, signal }) => {
+    const state = node.part(running)
+    if (state.count >= countMax) throw refusal(RestCode.tooMany, `This broker serves ${countMax} ${what} already. Try again, or use another broker.`)
+    if (signal.aborted) return
+    state.count++
+    signal.addEventListener('abort', () => state.count--, { once: true })
+  }
+}

@@ -1,0 +1,65 @@
+import { HttpError, type HttpRequest } from '@gregor/http'
+import { registryOf, type ResolvedSchema } from '@gregor/registry'
+import type { SchemaSource, SchemaType } from '@gregor/schemas'
+import { faultCodes, refusal, RestCode } from '../errors.ts'
+
+export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
+
+/** How a client names a schema: by `id`, else by a `text` to register, else by a `version` of its subject, else the latest. */
+export interface SchemaChoice {
+  readonly field: 'key' | 'value'
+  readonly type?: SchemaType | undefined
+  readonly id?: number | undefined
+  readonly text?: string | undefined
+  readonly version?: number | undefined
+  readonly subject?: string | undefined
+  readonly strategy?: (typeof subjectStrategies)[number] | undefined
+}
+
+/** The schema for records of the topic in the path. */
+export async function findSchema(request: HttpRequest, choice: SchemaChoice): Promise<ResolvedSchema> {
+  const { field, type, id } = choice
+  const subject = choice.subject ?? (await subjectOf(request, choice))
+  const schema = await askRegistry(request, choice, subject).catch((error: unknown) => {
+    if (!(error instanceof HttpError) || error.status === 403) throw error
+    const code = error.status === 409 || error.status >= 500 ? RestCode.registryFailed : RestCode.invalidSchema
+    throw refusal(code, `The schema of the ${field} cannot be used under subject ${subject}: ${error.message}`)
+  })
+  if (schema === undefined)
+    throw refusal(RestCode.invalidSchema, `Schema ${id} is not in the registry. GET /schemas lists all schemas.`)
+  if (type !== undefined && schema.source.type !== type)
+    throw refusal(
+      RestCode.invalidSchema,
+      `Schema ${schema.id} has the type ${schema.source.type}, but the request says ${type}.`
+    )
+  return schema
+}
+
+function askRegistry(
+  { caller, node }: HttpRequest,
+  choice: SchemaChoice,
+  subject: string
+): Promise<ResolvedSchema | undefined> {
+  const { id, text, type = 'AVRO', version = 'latest' } = choice
+  const registry = registryOf(node)
+  if (id !== undefined) return registry.schemaOf(caller, { id }, subject)
+  if (text !== undefined) return registry.register(caller, subject, { schema: text, schemaType: type })
+  return registry.version(caller, subject, version)
+}
+
+async function subjectOf(request: HttpRequest, choice: SchemaChoice): Promise<string> {
+  const { field, id, text, type = 'AVRO', strategy = 'TOPIC_NAME' } = choice
+  const topic = request.param('topic')
+  if (strategy === 'TOPIC_NAME' || id !== undefined) return `${topic}-${field}`
+  if (text === undefined)
+    throw refusal(RestCode.malformed, `With ${strategy}, the ${field} needs "schema", "schema_id" or "subject".`)
+  const name = await recordNameOf(request, { type, text, references: [] })
+  return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`
+}
+
+async function recordNameOf({ node }: HttpRequest, source: SchemaSource): Promise<string> {
+  const facts = await registryOf(node).formats.inspect(source)
+  if (!facts.ok) throw refusal(faultCodes[facts.error.kind], facts.error.message)
+  if (facts.value.recordName !== undefined) return facts.value.recordName
+  throw refusal(RestCode.invalidSchema, 'The schema has no name to make a subject of. Name the "subject".')
+}

@@ -1,0 +1,54 @@
+import {
+  type Answer,
+  content,
+  errorBody,
+  eventStream,
+  httpErrorOf,
+  type HttpRequest,
+  type SendEvents,
+  type ServerEvent
+} from '@gregor/http'
+import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { preferred } from '../input/accept.ts'
+import { readOptionsOf } from './read-options.ts'
+import { planStream, TopicStream } from './topic-stream.ts'
+
+const eventsType = 'text/event-stream'
+const linesType = 'application/x-ndjson'
+/** Proxies close connections that are silent for long, and only a write shows that a client has vanished. */
+const spaceEveryMs = 15_000
+
+export async function readTopic(request: HttpRequest): Promise<Answer> {
+  const type = preferred(request.headers['accept'], [eventsType, linesType])
+  if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${eventsType} or ${linesType}.`)
+  const plan = await planStream(request, readOptionsOf(request))
+  return (type === eventsType ? eventStream : lineStream)(request, (send) =>
+    new TopicStream(request, plan).run(send).catch((error: unknown) => Promise.reject(restErrorOf(error)))
+  )
+}
+
+/** The events as lines of JSON. A line that is no record has the field `event`. */
+function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) => Promise<void>): Answer {
+  return content(linesType, async ({ write }) => {
+    let writtenAtMs = node.clock.monotonicMs()
+    const send: SendEvents = async (events) => {
+      const text = [events].flat().map(lineOf).join('')
+      if (text === '' && node.clock.monotonicMs() - writtenAtMs < spaceEveryMs) return
+      await write(text === '' ? ' ' : text)
+      writtenAtMs = node.clock.monotonicMs()
+    }
+    try {
+      await produce(send)
+    } catch (error) {
+      if (!signal.aborted) await send({ event: 'error', data: JSON.stringify(errorBody(httpErrorOf(error))) })
+    }
+    const message = `Broker ${node.nodeId} stops. Go on at any broker, with the last id as "from".`
+    if (node.stopping.aborted) await send({ event: 'bye', data: JSON.stringify({ message }) })
+  })
+}
+
+function lineOf({ event, id, data }: ServerEvent): string {
+  // Only an EventSource needs them, because it connects again by itself.
+  if (event === 'start' || event === 'end') return ''
+  return event === 'record' ? `${data.slice(0, -1)},"id":"${id}"}\n` : `{"event":"${event}",${data.slice(1)}\n`
+}

@@ -1,0 +1,28 @@
+import type { Route } from '@gregor/http'
+import { commitEvent } from './commit.ts'
+import { readTopic } from './read.ts'
+import { writeTopic } from './write.ts'
+
+export const v1Routes: readonly Route[] = [
+  {
+    method: 'POST',
+    path: '/v1/topics/{topic}',
+    doc: 'Writes the body as one record, or each line of JSON as a record.',
+    right: 'Write on the topic',
+    handle: writeTopic
+  },
+  {
+    method: 'GET',
+    path: '/v1/topics/{topic}',
+    doc: 'Streams records as server-sent events or as lines of JSON.',
+    right: 'Read on the topic, and on the group if there is one',
+    handle: readTopic
+  },
+  {
+    method: 'POST',
+    path: '/v1/topics/{topic}/commit',
+    doc: 'Commits the id of an event for its group.',
+    right: 'Read on the topic and the group',
+    handle: commitEvent
+  }
+]

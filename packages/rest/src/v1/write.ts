@@ -1,0 +1,66 @@
+import { type Answer, type HttpRequest, json } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { type Fields, parsed, queryOf } from '../input/fields.ts'
+import { Encoder } from '../schemas/encoder.ts'
+import { partitionOf } from '../topics.ts'
+import { type OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
+import { writeLines } from './write-lines.ts'
+
+const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'application/jsonl'])
+const parameters = ['key', 'partition', 'timestamp', 'header', 'schema']
+
+/** The body is the value of one record, or has a record in each line. */
+export async function writeTopic(request: HttpRequest): Promise<Answer> {
+  const hasLines = linesTypes.has(request.contentType)
+  const query = queryOf(request).only([...parameters, hasLines ? 'lines' : 'tombstone'])
+  const writer = await TopicWriter.open(request, request.param('topic'))
+  const common = commonFields(request, query)
+  if (common.partition !== undefined) partitionOf(writer.topic, common.partition)
+  const encoder = await encoderFor(request, query)
+  if (hasLines)
+    return writeLines(request, {
+      writer,
+      encoder,
+      common,
+      lines: query.choice('lines', ['values', 'records']) ?? 'values'
+    })
+  const body = await request.body(writer.recordBytesMax)
+  const isTombstone = query.flag('tombstone') === true
+  if (isTombstone && body.length > 0) throw refusal(RestCode.malformed, 'A tombstone has no value. Send an empty body.')
+  const value = isTombstone ? null : await valueOf(request, body, encoder)
+  const result = (await writer.write([{ ...common, value }]))[0]!
+  if ('error' in result) throw result.error
+  return json({ partition: result.partition, offset: result.offset })
+}
+
+async function valueOf(
+  { contentType }: HttpRequest,
+  body: Buffer,
+  encoder: Encoder | undefined
+): Promise<Buffer | null> {
+  if (contentType === 'application/json') parsed(body)
+  if (encoder === undefined) return body
+  const [value = null] = await encoder.encodeOrFail([body.toString()], () => 'The body')
+  return value
+}
+
+function commonFields(request: HttpRequest, query: Fields): Omit<OutgoingRecord, 'value'> {
+  const key = request.query.get('key')
+  return {
+    key: key === null ? null : Buffer.from(key),
+    partition: query.integer('partition'),
+    timestamp: query.time('timestamp'),
+    headers: request.query.getAll('header').map((header) => {
+      const colon = header.indexOf(':')
+      if (colon < 0) throw query.wrong('header', 'a name and a value, as in header=source:web')
+      return { key: header.slice(0, colon), value: Buffer.from(header.slice(colon + 1)) }
+    })
+  }
+}
+
+async function encoderFor(request: HttpRequest, query: Fields): Promise<Encoder | undefined> {
+  const schema = query.text('schema')
+  if (schema === undefined) return undefined
+  if (!/^(latest|\d{1,9})$/.test(schema)) throw query.wrong('schema', 'latest, or the id of a schema')
+  return Encoder.find(request, { field: 'value', id: schema === 'latest' ? undefined : Number(schema) })
+}

@@ -1,0 +1,68 @@
+import type { Scheduler, Timer } from '@gregor/base'
+import { refusal, RestCode } from '../errors.ts'
+
+export const idleMsMax = 5 * 60_000
+export const instancesMax = 1000
+
+interface Closable {
+  close(how: { readonly confirmed: boolean }): Promise<void>
+}
+
+interface Entry<Instance> {
+  readonly instance: Instance
+  calls: number
+  expiry?: Timer
+}
+
+/** The consumer instances of a broker. One that nobody calls is closed, so that its partitions go to others. */
+export class Instances<Instance extends Closable> {
+  readonly #scheduler: Scheduler
+  readonly #entries = new Map<string, Entry<Instance>>()
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  has(key: string): boolean {
+    return this.#entries.has(key)
+  }
+
+  add(key: string, create: () => Instance): void {
+    if (this.#entries.size >= instancesMax)
+      throw refusal(
+        RestCode.tooMany,
+        `This broker has ${instancesMax} consumer instances. Delete unused ones, or use another broker.`
+      )
+    const entry = { instance: create(), calls: 0 }
+    this.#entries.set(key, entry)
+    this.#expireLater(key, entry)
+  }
+
+  /** The instance must exist. It does not expire during the call. */
+  async use<Value>(key: string, call: (instance: Instance) => Promise<Value>): Promise<Value> {
+    const entry = this.#entries.get(key)!
+    entry.expiry?.cancel()
+    entry.calls++
+    try {
+      return await call(entry.instance)
+    } finally {
+      if (--entry.calls === 0 && this.#entries.get(key) === entry) this.#expireLater(key, entry)
+    }
+  }
+
+  async delete(key: string, how = { confirmed: false }): Promise<void> {
+    const entry = this.#entries.get(key)
+    this.#entries.delete(key)
+    entry?.expiry?.cancel()
+    await entry?.instance.close(how)
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([...this.#entries.keys()].map((key) => this.delete(key)))
+  }
+
+  #expireLater(key: string, entry: Entry<Instance>): void {
+    // If it cannot leave its group, the session timeout removes it.
+    entry.expiry = this.#scheduler.after(idleMsMax, () => void this.delete(key).catch(() => {}))
+  }
+}

@@ -1,0 +1,45 @@
+import { type Answer, content, type HttpRequest, noContent } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { preferred } from '../input/accept.ts'
+
+/** How keys and values stand in the JSON of a request or an answer. */
+export const formats = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const
+export type Format = (typeof formats)[number]
+
+export const schemaTypeOf = { avro: 'AVRO', jsonschema: 'JSON', protobuf: 'PROTOBUF' } as const
+
+export const typeOf = (format: Format): string => `application/vnd.kafka.${format}.v2+json`
+
+/** Types that name no format. Clients of the API's first version write the same requests. */
+export const plainTypes = [
+  'application/vnd.kafka.v2+json',
+  'application/json',
+  'application/vnd.kafka+json',
+  'application/vnd.kafka.v1+json'
+]
+const vendorType = /^application\/vnd\.kafka\.([a-z]+)(?:\.v[12])?\+json$/
+
+export function formatOf(type: string): Format {
+  if (plainTypes.includes(type) || type === 'application/octet-stream') return 'binary'
+  const format = formats.find((name) => name === vendorType.exec(type)?.[1])
+  if (format !== undefined) return format
+  throw refusal(
+    RestCode.unsupportedType,
+    `Content-Type must be application/vnd.kafka.FORMAT.v2+json, with one of: ${formats.join(', ')}. POST /v1/topics/{topic} takes a plain value.`
+  )
+}
+
+export function answerType({ headers }: HttpRequest, offers = [...plainTypes, ...formats.map(typeOf)]): string {
+  const type = preferred(headers['accept'], offers)
+  if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${offers[0]}.`)
+  return type
+}
+
+/** A handler that answers with JSON, or with 204 for undefined. Accept is checked before anything is done. */
+export const answering =
+  (handle: (request: HttpRequest) => unknown) =>
+  async (request: HttpRequest): Promise<Answer> => {
+    const type = answerType(request)
+    const body = await handle(request)
+    return body === undefined ? noContent : content(type, JSON.stringify(body))
+  }

@@ -1,0 +1,74 @@
+import { refusal, RestCode } from '../errors.ts'
+
+const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space] = Buffer.from('"\\{}[] ')
+
+const documentsPerTurn = 500
+
+/** The JSON documents of a stream, grouped by how they arrive. Those before a fault are delivered before it is thrown. */
+export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
+  const splitter = new DocumentSplitter(bytesMax)
+  for await (const chunk of chunks) {
+    const documents: Buffer[] = []
+    try {
+      for (const document of splitter.push(chunk))
+        if (documents.push(document) === documentsPerTurn) yield documents.splice(0)
+    } finally {
+      if (documents.length > 0) yield documents
+    }
+  }
+  splitter.end()
+}
+
+/** Finds where JSON objects end that follow one another in a stream. It does not check what is in them. */
+class DocumentSplitter {
+  readonly #bytesMax: number
+  #begun: Buffer[] = []
+  #bytes = 0
+  #depth = 0
+  #inString = false
+  #escaped = false
+  #isEmpty = true
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+  }
+
+  /** The documents that end in this chunk. After it has thrown, the rest of the stream cannot be read. */
+  *push(chunk: Buffer): Generator<Buffer> {
+    let start = 0
+    for (let at = 0; at < chunk.length; at++) {
+      if (this.#depth === 0 && chunk[at]! <= space!) start = at + 1
+      else if (this.#isLast(chunk[at]!)) {
+        yield Buffer.concat([...this.#begun, chunk.subarray(start, at + 1)])
+        this.#begun = []
+        this.#bytes = 0
+        this.#isEmpty = false
+        start = at + 1
+      }
+    }
+    if (start < chunk.length) this.#begun.push(chunk.subarray(start))
+  }
+
+  end(): void {
+    if (this.#depth > 0) throw refusal(RestCode.malformed, 'The body ends in the middle of a record.')
+    if (this.#isEmpty)
+      throw refusal(RestCode.invalid, 'The body is empty. A record is {"value":{"type":"JSON","data":…}}.')
+  }
+
+  #isLast(byte: number): boolean {
+    if (++this.#bytes > this.#bytesMax)
+      throw refusal(
+        RestCode.tooLarge,
+        `A record has more than ${this.#bytesMax} bytes. Raise max.message.bytes of the topic.`
+      )
+    if (this.#inString) {
+      this.#inString = this.#escaped || byte !== quote
+      this.#escaped = !this.#escaped && byte === backslash
+    } else if (byte === openBrace || byte === openBracket) this.#depth++
+    else if (this.#depth === 0)
+      throw refusal(RestCode.malformed, 'Each record must be a JSON object, with only white space between them.')
+    else if (byte === closeBrace || byte === closeBracket) this.#depth--
+    else if (byte === quote) this.#inString = true
+    return this.#depth === 0
+  }
+}

@@ -1,0 +1,92 @@
+import { groupBy } from '@gregor/base'
+import { HttpError, type HttpRequest } from '@gregor/http'
+import { restErrorOf } from '../errors.ts'
+import { Encoder } from '../schemas/encoder.ts'
+import type { TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
+import type { RecordRequest } from './record-request.ts'
+
+interface Encoded {
+  readonly bytes: Buffer | null
+  /** What the answer says about it, beside its size. */
+  readonly facts: object
+}
+
+/** A record on its way. After an error, the later steps pass it over. */
+interface Job {
+  record?: RecordRequest
+  key?: Encoded
+  value?: Encoded
+  outcome?: object | HttpError
+}
+
+/** Writes records that succeed or fail each on its own. Gives a receipt or an error for each, in order. */
+export async function produceEach(
+  request: HttpRequest,
+  writer: TopicWriter,
+  parsers: readonly (() => RecordRequest)[]
+): Promise<(object | HttpError)[]> {
+  const jobs = parsers.map(jobOf)
+  await encode(request, jobs, 'key')
+  await encode(request, jobs, 'value')
+  const ready = jobs.filter(isSound)
+  const results = await writer.write(
+    ready.map(({ record, key, value }) => ({ ...record, key: key?.bytes ?? null, value: value?.bytes ?? null }))
+  )
+  for (const [index, job] of ready.entries()) {
+    const result = results[index]!
+    job.outcome = 'error' in result ? result.error : receiptOf(request, job, result)
+  }
+  return jobs.map(({ outcome }) => outcome!)
+}
+
+const isSound = ({ outcome }: Job): boolean => outcome === undefined
+
+function jobOf(parse: () => RecordRequest): Job {
+  try {
+    return { record: parse() }
+  } catch (error) {
+    return { outcome: restErrorOf(error) }
+  }
+}
+
+/** Records that name the same schema are encoded together. */
+async function encode(request: HttpRequest, jobs: readonly Job[], field: 'key' | 'value'): Promise<void> {
+  const withSchema = []
+  for (const job of jobs.filter(isSound)) {
+    const data = job.record?.[field]
+    if (data === undefined) continue
+    if ('choice' in data) withSchema.push({ job, ...data })
+    else job[field] = { bytes: data.bytes, facts: { type: data.type } }
+  }
+  for (const alike of groupBy(withSchema, ({ choice }) => JSON.stringify(choice)).values()) {
+    try {
+      const encoder = await Encoder.find(request, alike[0]!.choice)
+      const results = await encoder.encode(
+        alike.map(({ text }) => text),
+        () => `"${field}.data"`
+      )
+      for (const [index, bytes] of results.entries())
+        if (bytes instanceof HttpError) alike[index]!.job.outcome = bytes
+        else alike[index]!.job[field] = { bytes, facts: factsOf(encoder) }
+    } catch (error) {
+      for (const { job } of alike) job.outcome = restErrorOf(error)
+    }
+  }
+}
+
+function factsOf({ schema: { source, subject, id, version } }: Encoder): object {
+  return { type: source.type === 'JSON' ? 'JSONSCHEMA' : source.type, subject, schema_id: id, schema_version: version }
+}
+
+function receiptOf({ param }: HttpRequest, { key, value }: Job, written: WrittenRecord): object {
+  const described = (data?: Encoded) => data && { ...data.facts, size: data.bytes?.length ?? 0 }
+  return {
+    cluster_id: param('cluster'),
+    topic_name: param('topic'),
+    partition_id: written.partition,
+    offset: written.offset,
+    timestamp: new Date(written.timestamp).toISOString(),
+    key: described(key),
+    value: described(value)
+  }
+}

@@ -1,0 +1,80 @@
+import { type Answer, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
+import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { Fields, parsed } from '../input/fields.ts'
+import { nextTurn } from '../waiting.ts'
+import { TopicWriter } from '../writing/topic-writer.ts'
+import { documentsOf } from './documents.ts'
+import { produceEach } from './produce-each.ts'
+import { batchedRecord, streamedRecord } from './record-request.ts'
+import { clusterRoute } from './resources.ts'
+
+const entriesMax = 10
+/** A shorter body is answered at once, and does not count among the streams of the broker. */
+const streamedBytesMin = 16 << 10
+const right = 'Write on the topic'
+
+export const v3ProduceRoutes: readonly Route[] = [
+  clusterRoute(
+    {
+      method: 'POST',
+      path: '/topics/{topic}/records',
+      doc: 'Writes records that follow one another in the body, and answers each as it is written.',
+      right
+    },
+    produceStream
+  ),
+  clusterRoute(
+    { method: 'POST', path: '/topics/{topic}/records:batch', doc: `Writes up to ${entriesMax} \`entries\`.`, right },
+    produceBatch
+  )
+]
+
+async function produceStream(request: HttpRequest): Promise<Answer> {
+  const answers = answersTo(request, await TopicWriter.open(request, request.param('topic')))
+  if (Number(request.headers['content-length']) < streamedBytesMin) {
+    let text = ''
+    for await (const lines of answers) text += lines
+    return content('application/json', text)
+  }
+  return content('application/json', async ({ write }) => {
+    for await (const lines of answers) await write(lines)
+  })
+}
+
+async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGenerator<string> {
+  try {
+    for await (const documents of documentsOf(request.chunks(), writer.recordBytesMax)) {
+      if (request.signal.aborted)
+        throw refusal(RestCode.unavailable, 'The broker stops. Send the unanswered records to another.')
+      const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
+      yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
+      await nextTurn(request.node)
+    }
+  } catch (error) {
+    yield lineOf(restErrorOf(error))
+  }
+}
+
+const lineOf = (outcome: object): string =>
+  `${JSON.stringify(outcome instanceof HttpError ? errorBody(outcome) : { error_code: 200, ...outcome })}\r\n`
+
+async function produceBatch(request: HttpRequest): Promise<Answer> {
+  const writer = await TopicWriter.open(request, request.param('topic'))
+  const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
+  const entries = body.objects('entries') ?? []
+  if (entries.length === 0 || entries.length > entriesMax)
+    throw body.wrong('entries', `a list of 1 to ${entriesMax} records. The same path without :batch takes any number`)
+  const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
+  if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with different ids')
+  const outcomes = await produceEach(
+    request,
+    writer,
+    entries.map((entry) => () => batchedRecord(entry))
+  )
+  const successes: object[] = []
+  const failures: object[] = []
+  for (const [index, outcome] of outcomes.entries())
+    if (outcome instanceof HttpError) failures.push({ id: ids[index], ...errorBody(outcome) })
+    else successes.push({ id: ids[index], ...outcome })
+  return json({ successes, failures }, { status: 207 })
+}

@@ -1,0 +1,116 @@
+import { type Answer, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+
+/** The place of a resource in the API. It gives the URL and the name by which answers point to one another. */
+export class Place {
+  readonly url: string
+  readonly #name: string
+  readonly #clusterId: string
+
+  static ofCluster({ origin }: HttpRequest, clusterId: string): Place {
+    return new Place(`${origin}/v3/clusters/${clusterId}`, `crn:///kafka=${clusterId}`, clusterId)
+  }
+
+  private constructor(url: string, name: string, clusterId: string) {
+    this.url = url
+    this.#name = name
+    this.#clusterId = clusterId
+  }
+
+  /** `at('topic', 'a')` is `topics/a` below this place. Without an id, the noun is the whole segment. */
+  at(noun: string, id?: string | number): Place {
+    const [path, name] = id === undefined ? [noun, noun] : [`${noun}s/${encodeURIComponent(id)}`, `${noun}=${id}`]
+    return new Place(`${this.url}/${path}`, `${this.#name}/${name}`, this.#clusterId)
+  }
+
+  get related(): { readonly related: string } {
+    return { related: this.url }
+  }
+
+  resource<Content extends object>(kind: string, content: Content): Content {
+    return { kind, metadata: { self: this.url, resource_name: this.#name }, cluster_id: this.#clusterId, ...content }
+  }
+}
+
+export const listOf = (kind: string, { origin, url }: HttpRequest, data: readonly object[]): object => ({
+  kind: `${kind}List`,
+  metadata: { self: origin + url.split('?')[0], next: null },
+  data
+})
+
+export const clusterIdOf = async ({ session }: HttpRequest): Promise<string> =>
+  (await session.cluster.metadata([])).clusterId ?? ''
+
+/** `cluster` is the place of the cluster in the path. */
+export type Handler<Result> = (request: HttpRequest, cluster: Place) => Promise<Result>
+
+/** A route below `/v3/clusters/{cluster}`. Without an answer its status is 204. */
+export function clusterRoute(
+  row: { readonly method: Method; readonly path: string; readonly doc: string; readonly right: string },
+  handle: Handler<Answer | void>
+): Route {
+  return {
+    ...row,
+    path: `/v3/clusters/{cluster}${row.path}`,
+    async handle(request) {
+      const id = await clusterIdOf(request)
+      if (request.param('cluster') !== id)
+        throw refusal(
+          RestCode.notFound,
+          `This is not cluster ${request.param('cluster')}. GET /v3/clusters shows its id.`
+        )
+      return (await handle(request, Place.ofCluster(request, id))) ?? noContent
+    }
+  }
+}
+
+export const getRoute = (
+  row: { readonly path: string; readonly doc: string; readonly right: string },
+  find: Handler<object>
+): Route => clusterRoute({ method: 'GET', ...row }, async (request, cluster) => json(await find(request, cluster)))
+
+interface Collection<Item> {
+  readonly kind: string
+  readonly path: string
+  /** For the reference page: 'the partitions of a topic'. */
+  readonly what: string
+  readonly right: string
+  /** The path of an item below the list, and the field of the item that each parameter of that path stands for. */
+  readonly item: {
+    readonly path: string
+    readonly keys: Readonly<Record<string, keyof Item>>
+    readonly missing?: RestCode
+  }
+  readonly all: Handler<readonly Item[]>
+}
+
+/** The routes for a list, and for one of its items. */
+export function collectionRoutes<Item extends object>({
+  kind,
+  path,
+  what,
+  right,
+  item,
+  all
+}: Collection<Item>): Route[] {
+  const keys = Object.entries(item.keys)
+  return [
+    getRoute({ path, doc: `Lists ${what}.`, right }, async (request, cluster) =>
+      listOf(kind, request, await all(request, cluster))
+    ),
+    getRoute({ path: path + item.path, doc: `Shows one of ${what}.`, right }, async (request, cluster) => {
+      const found = (await all(request, cluster)).find((each) =>
+        keys.every(([param, field]) => String(each[field]) === request.param(param))
+      )
+      if (found !== undefined) return found
+      const wanted = keys.map(([param]) => `${param} ${request.param(param)}`).join(', ')
+      throw refusal(
+        item.missing ?? RestCode.notFound,
+        `There is no ${wanted} here. The list above this path shows what there is.`
+      )
+    })
+  ]
+}
+
+/** PreparingRebalance becomes PREPARING_REBALANCE. */
+export const constantCase = (name: string): string => name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
