@@ -49,6 +49,12 @@ export class ServerWithUsers {
     return { server, topicId: await server.#createTopic(topic) }
   }
 
+  /** Only gives the users their rights. */
+  static async allow(port: number, users: readonly TestUser[]): Promise<void> {
+    const server = new ServerWithUsers(port)
+    await server.#allow(users).finally(() => server.close())
+  }
+
   private constructor(port: number) {
     this.#port = port
   }

@@ -1,0 +1,113 @@
+// Records over HTTP in a cluster with logins and ACLs, whose brokers die.
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { rights } from '@gregor/broker'
+import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
+import { ServerWithUsers, settingsFor } from '../../support/server-with-users.ts'
+import { until } from '../../support/until.ts'
+import { Curl, type Parsed, refused, v2 } from './client.ts'
+import { quickGroups } from './one-broker.ts'
+
+jest.setTimeout(120_000)
+
+const users = [
+  { name: 'writer', rights: [rights.topic.write] },
+  { name: 'reader', rights: [rights.topic.read, rights.group.read] },
+  { name: 'loner', rights: [rights.topic.read] },
+  { name: 'nobody', rights: [] }
+]
+
+let cluster: TestCluster
+const at = (broker: number, user = 'admin') => new Curl(cluster, broker, `${user}:secret`)
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: { ...settingsFor(users), ...quickGroups } })
+  await ServerWithUsers.allow(cluster.layout.brokers[0]!.kafkaPort, users)
+  for (const topic of ['guarded', 'roaming', 'steady']) await at(1).createTopic(topic, 3)
+  for (const broker of [2, 3]) await until('all know the topics', async () => (await at(broker, 'reader').get('/topics/steady')).status === 200)
+}, 120_000)
+afterAll(() => cluster?.dispose(), 60_000)
+
+test('each user has the rights of the Kafka port', async () => {
+  const v3 = await at(1).v3()
+  const calls: Record<string, (curl: Curl) => Promise<{ status: number }>> = {
+    'v1 write': (curl) => curl.post('/v1/topics/guarded?partition=0', 1),
+    'v2 write': (curl) => curl.post('/topics/guarded', { records: [{}] }),
+    'v3 write': (curl) => curl.post(`${v3}/topics/guarded/records`, {}),
+    'v1 read': (curl) => curl.get('/v1/topics/guarded?limit=1'),
+    'v2 read': (curl) => curl.get('/topics/guarded/partitions/0/records?max_bytes=1'),
+    join: (curl) => curl.get('/v1/topics/guarded?limit=1&group=g'),
+    commit: (curl) => curl.post('/v1/topics/guarded/commit?group=h', { id: '0:1' }),
+    instance: (curl) => curl.post('/consumers/g', {}),
+    lags: (curl) => curl.get(`${v3}/consumer-groups/h/lags`),
+    configs: (curl) => curl.get(`${v3}/topics/guarded/configs`),
+    delete: (curl) => curl.call('DELETE', `${v3}/topics/guarded`)
+  }
+  const allowed = async (user: string) => {
+    const outcomes = []
+    for (const [name, call] of Object.entries(calls)) outcomes.push({ name, ...(await call(at(2, user))) })
+    return outcomes.filter(({ status }) => status !== 403).map(({ name, status }) => (status === 200 ? name : `${name}: ${status}`))
+  }
+  expect(await allowed('writer')).toEqual(['v1 write', 'v2 write', 'v3 write'])
+  expect(await allowed('reader')).toEqual(['v1 read', 'v2 read', 'join', 'commit', 'instance', 'lags'])
+  expect(await allowed('loner')).toEqual(['v1 read', 'v2 read'])
+  expect(await allowed('nobody')).toEqual([])
+  expect((await at(2, 'nobody').get('/topics')).json).toEqual([])
+  expect(await at(2, 'nobody').post('/v1/topics/absent', 1)).toMatchObject(refused(403, 40301, 'Write'))
+  expect((await new Curl(cluster).get('/topics')).status).toBe(401)
+})
+
+test.each([{ name: 'chosen' }, {}])('an instance %j is reached through any broker, by its user only', async (settings) => {
+  const instance = await at(1, 'reader').instance('roamers', settings)
+  expect((await at(2, 'reader').post(`${instance}/subscription`, { topics: ['roaming'] })).status).toBe(204)
+  await at(1).post('/topics/roaming', { records: [0, 1, 2].map((partition) => ({ partition, value: settings })) }, v2('json'))
+  expect((await at(3, 'reader').poll(instance, 3)).map(({ value }) => value)).toEqual([settings, settings, settings])
+  for (const broker of [1, 2]) expect(await at(broker).call('DELETE', instance)).toMatchObject(refused(404, 40403, 'User:admin'))
+  const again = { name: instance.split('/').at(-1) }
+  expect(await at(3, 'reader').post('/consumers/roamers', again)).toMatchObject(refused(409, 40902, 'exists'))
+  expect((await at(2, 'reader').call('DELETE', instance)).status).toBe(204)
+  await at(3, 'reader').instance('roamers', again)
+  expect((await at(2, 'reader').get(`${instance}/subscription`)).json).toEqual({ topics: [] })
+})
+
+test('a killed leader loses and repeats nothing, for writers, streams and instances', async () => {
+  const curl = at(1)
+  expect((await curl.get('/topics/steady/partitions')).json.map(({ leader }: Parsed) => leader)).toContain(3)
+  const [instance, doomed] = [await curl.instance('pollers'), await at(3).instance('pollers')]
+  await curl.post(`${instance}/subscription`, { topics: ['steady'] })
+  const streams = [curl.stream('/v1/topics/steady'), at(2).stream('/v1/topics/steady?group=streamers')]
+  const broken = at(3).stream('/v1/topics/steady')
+  const written: Parsed[] = []
+  let isKilled = false
+  const writing = Promise.all(
+    [0, 1, 2].map(async (partition) => {
+      for (let n = 0, after = 0; after < 10 && n < 10_000; n++, after += isKilled ? 1 : 0) {
+        const reply = await curl.post(`/v1/topics/steady?partition=${partition}`, [n])
+        expect(reply.json).toEqual({ partition, offset: n })
+        written.push({ ...reply.json, value: [n] })
+      }
+    })
+  )
+  const polled = await curl.poll(instance, 1)
+  await Promise.all([broken, ...streams].map((stream) => stream.wait('record', 10)))
+  await killBroker(cluster, 3)
+  isKilled = true
+  await Promise.all([writing, broken.ended])
+
+  const inOrder = (records: Parsed[]) => records.toSorted((a, b) => a.partition - b.partition).map(({ partition, offset, value }) => `${partition}:${offset}=${value}`)
+  const dataOf = (events: Parsed[]) => inOrder(events.map(({ data }) => data))
+  for (const stream of streams) expect(dataOf(await stream.wait('record', written.length))).toEqual(inOrder(written))
+  const resumed = at(2).stream('/v1/topics/steady?follow=false', { headers: [`Last-Event-ID: ${broken.events.at(-1).id}`] })
+  await resumed.wait('end')
+  expect(dataOf([...broken.named('record'), ...resumed.named('record')])).toEqual(inOrder(written))
+  expect(inOrder([...polled, ...(await curl.poll(instance, written.length - polled.length))])).toEqual(inOrder(written))
+  expect((await curl.post('/v1/topics/steady/commit', { id: streams[1]!.events.at(-1).id })).json.committed).toHaveLength(3)
+  await until('the instance of the dead broker is gone', async () => (await curl.get(`${doomed}/records`)).json.error_code === 40403)
+})
+
+test('a broker that stops says bye, and when to come back', async () => {
+  const stream = at(2).stream('/v1/topics/steady?from=latest')
+  await stream.wait('start')
+  cluster.process(2).signal('SIGTERM')
+  expect(await stream.ended).toEqual([0, null])
+  expect(stream.events.at(-1)).toMatchObject({ event: 'bye', retry: expect.stringMatching(/^\d+$/) })
+})
