@@ -1,4 +1,4 @@
-import type { HttpRequest, Part } from '@gregor/http'
+import { type HttpRequest, onAbort, type Part } from '@gregor/http'
 import { refusal, RestCode } from './errors.ts'
 
 /** A limit for requests of one kind that hold memory while they wait. The result counts a request until its end, or refuses it. */
@@ -6,9 +6,12 @@ export function atOnce(countMax: number, what: string): (request: Pick<HttpReque
   const running: Part<{ count: number }> = { open: () => ({ count: 0 }) }
   return ({ node, signal }) => {
     const state = node.part(running)
-    if (state.count >= countMax) throw refusal(RestCode.tooMany, `This broker serves ${countMax} ${what} already. Try again, or use another broker.`)
-    if (signal.aborted) return
+    if (state.count >= countMax)
+      throw refusal(
+        RestCode.tooMany,
+        `This broker serves ${countMax} ${what} already. Try again, or use another broker.`
+      )
     state.count++
-    signal.addEventListener('abort', () => state.count--, { once: true })
+    onAbort(signal, () => state.count--)
   }
 }

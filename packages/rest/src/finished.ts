@@ -5,7 +5,9 @@ import { restErrorOf } from './errors.ts'
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {
-    const answer = await Promise.resolve(request).then(route.handle).catch((error: unknown) => errorAnswer(restErrorOf(error)))
+    const answer = await Promise.resolve(request)
+      .then(route.handle)
+      .catch((error: unknown) => errorAnswer(restErrorOf(error)))
     const { body } = answer
     return typeof body !== 'string' || body === '' || body.endsWith('\n') ? answer : { ...answer, body: `${body}\n` }
   }

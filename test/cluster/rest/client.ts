@@ -11,8 +11,15 @@ export type Parsed = any
 
 export const lines = 'application/x-ndjson'
 export const v2 = (format: string): string => `application/vnd.kafka.${format}.v2+json`
-export const parseLines = (text: string): Parsed[] => text.split('\n').filter((line) => line.trim() !== '').map((line) => JSON.parse(line))
-export const refused = (status: number, code: number, words: string) => ({ status, json: { error_code: code, message: expect.stringContaining(words) } })
+export const parseLines = (text: string): Parsed[] =>
+  text
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+    .map((line) => JSON.parse(line))
+export const refused = (status: number, code: number, words: string) => ({
+  status,
+  json: { error_code: code, message: expect.stringContaining(words) }
+})
 
 interface Options {
   /** Anything but a string is sent as JSON. */
@@ -39,12 +46,24 @@ export class Curl {
     this.#login = login === undefined ? [] : ['-u', login]
   }
 
-  async call(method: string, path: string, { body, type = 'application/json', ...options }: Options = {}): Promise<Reply> {
+  async call(
+    method: string,
+    path: string,
+    { body, type = 'application/json', ...options }: Options = {}
+  ): Promise<Reply> {
     const upload = body === undefined ? [] : ['-H', `Content-Type: ${type}`, '--data-binary', '@-']
     const input = typeof body === 'string' ? body : (JSON.stringify(body) ?? '')
-    const { stdout } = await runOk('curl', ['-X', method, '-w', '%{http_code}', ...upload, ...this.#args(path, options)], { input })
+    const { stdout } = await runOk(
+      'curl',
+      ['-X', method, '-w', '%{http_code}', ...upload, ...this.#args(path, options)],
+      { input }
+    )
     const text = stdout.slice(0, -3)
-    return { status: Number(stdout.slice(-3)), text, json: /^[{[]/.test(text) ? JSON.parse(text.split('\n', 1)[0]!) : undefined }
+    return {
+      status: Number(stdout.slice(-3)),
+      text,
+      json: /^[{[]/.test(text) ? JSON.parse(text.split('\n', 1)[0]!) : undefined
+    }
   }
 
   get(path: string, options?: Options): Promise<Reply> {
@@ -73,7 +92,11 @@ export class Curl {
 
   /** Creates a consumer instance that begins at the earliest offset, and returns its path. */
   async instance(group: string, settings: object = {}): Promise<string> {
-    const created = await this.post(`/consumers/${group}`, { format: 'json', 'auto.offset.reset': 'earliest', ...settings })
+    const created = await this.post(`/consumers/${group}`, {
+      format: 'json',
+      'auto.offset.reset': 'earliest',
+      ...settings
+    })
     expect(created).toMatchObject({ status: 200 })
     return created.json.base_uri.slice(this.url.length)
   }

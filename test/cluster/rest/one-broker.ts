@@ -14,7 +14,10 @@ export const quickGroups = {
 
 export function withOneBroker(): void {
   beforeAll(async () => {
-    cluster = await startTestCluster({ brokers: 1, settings: { ...quickGroups, 'transaction.state.log.num.partitions': '1' } })
+    cluster = await startTestCluster({
+      brokers: 1,
+      settings: { ...quickGroups, 'transaction.state.log.num.partitions': '1' }
+    })
     curl = new Curl(cluster)
   }, 90_000)
   afterAll(() => cluster?.dispose(), 60_000)

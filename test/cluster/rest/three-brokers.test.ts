@@ -23,7 +23,8 @@ beforeAll(async () => {
   cluster = await startTestCluster({ settings: { ...settingsFor(users), ...quickGroups } })
   await ServerWithUsers.allow(cluster.layout.brokers[0]!.kafkaPort, users)
   for (const topic of ['guarded', 'roaming', 'steady']) await at(1).createTopic(topic, 3)
-  for (const broker of [2, 3]) await until('all know the topics', async () => (await at(broker, 'reader').get('/topics/steady')).status === 200)
+  for (const broker of [2, 3])
+    await until('all know the topics', async () => (await at(broker, 'reader').get('/topics/steady')).status === 200)
 }, 120_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
@@ -45,7 +46,9 @@ test('each user has the rights of the Kafka port', async () => {
   const allowed = async (user: string) => {
     const outcomes = []
     for (const [name, call] of Object.entries(calls)) outcomes.push({ name, ...(await call(at(2, user))) })
-    return outcomes.filter(({ status }) => status !== 403).map(({ name, status }) => (status === 200 ? name : `${name}: ${status}`))
+    return outcomes
+      .filter(({ status }) => status !== 403)
+      .map(({ name, status }) => (status === 200 ? name : `${name}: ${status}`))
   }
   expect(await allowed('writer')).toEqual(['v1 write', 'v2 write', 'v3 write'])
   expect(await allowed('reader')).toEqual(['v1 read', 'v2 read', 'join', 'commit', 'instance', 'lags'])
@@ -56,18 +59,26 @@ test('each user has the rights of the Kafka port', async () => {
   expect((await new Curl(cluster).get('/topics')).status).toBe(401)
 })
 
-test.each([{ name: 'chosen' }, {}])('an instance %j is reached through any broker, by its user only', async (settings) => {
-  const instance = await at(1, 'reader').instance('roamers', settings)
-  expect((await at(2, 'reader').post(`${instance}/subscription`, { topics: ['roaming'] })).status).toBe(204)
-  await at(1).post('/topics/roaming', { records: [0, 1, 2].map((partition) => ({ partition, value: settings })) }, v2('json'))
-  expect((await at(3, 'reader').poll(instance, 3)).map(({ value }) => value)).toEqual([settings, settings, settings])
-  for (const broker of [1, 2]) expect(await at(broker).call('DELETE', instance)).toMatchObject(refused(404, 40403, 'User:admin'))
-  const again = { name: instance.split('/').at(-1) }
-  expect(await at(3, 'reader').post('/consumers/roamers', again)).toMatchObject(refused(409, 40902, 'exists'))
-  expect((await at(2, 'reader').call('DELETE', instance)).status).toBe(204)
-  await at(3, 'reader').instance('roamers', again)
-  expect((await at(2, 'reader').get(`${instance}/subscription`)).json).toEqual({ topics: [] })
-})
+test.each([{ name: 'chosen' }, {}])(
+  'an instance %j is reached through any broker, by its user only',
+  async (settings) => {
+    const instance = await at(1, 'reader').instance('roamers', settings)
+    expect((await at(2, 'reader').post(`${instance}/subscription`, { topics: ['roaming'] })).status).toBe(204)
+    await at(1).post(
+      '/topics/roaming',
+      { records: [0, 1, 2].map((partition) => ({ partition, value: settings })) },
+      v2('json')
+    )
+    expect((await at(3, 'reader').poll(instance, 3)).map(({ value }) => value)).toEqual([settings, settings, settings])
+    for (const broker of [1, 2])
+      expect(await at(broker).call('DELETE', instance)).toMatchObject(refused(404, 40403, 'User:admin'))
+    const again = { name: instance.split('/').at(-1) }
+    expect(await at(3, 'reader').post('/consumers/roamers', again)).toMatchObject(refused(409, 40902, 'exists'))
+    expect((await at(2, 'reader').call('DELETE', instance)).status).toBe(204)
+    await at(3, 'reader').instance('roamers', again)
+    expect((await at(2, 'reader').get(`${instance}/subscription`)).json).toEqual({ topics: [] })
+  }
+)
 
 test('a killed leader loses and repeats nothing, for writers, streams and instances', async () => {
   const curl = at(1)
@@ -93,15 +104,25 @@ test('a killed leader loses and repeats nothing, for writers, streams and instan
   isKilled = true
   await Promise.all([writing, broken.ended])
 
-  const inOrder = (records: Parsed[]) => records.toSorted((a, b) => a.partition - b.partition).map(({ partition, offset, value }) => `${partition}:${offset}=${value}`)
+  const inOrder = (records: Parsed[]) =>
+    records
+      .toSorted((a, b) => a.partition - b.partition)
+      .map(({ partition, offset, value }) => `${partition}:${offset}=${value}`)
   const dataOf = (events: Parsed[]) => inOrder(events.map(({ data }) => data))
   for (const stream of streams) expect(dataOf(await stream.wait('record', written.length))).toEqual(inOrder(written))
-  const resumed = at(2).stream('/v1/topics/steady?follow=false', { headers: [`Last-Event-ID: ${broken.events.at(-1).id}`] })
+  const resumed = at(2).stream('/v1/topics/steady?follow=false', {
+    headers: [`Last-Event-ID: ${broken.events.at(-1).id}`]
+  })
   await resumed.wait('end')
   expect(dataOf([...broken.named('record'), ...resumed.named('record')])).toEqual(inOrder(written))
   expect(inOrder([...polled, ...(await curl.poll(instance, written.length - polled.length))])).toEqual(inOrder(written))
-  expect((await curl.post('/v1/topics/steady/commit', { id: streams[1]!.events.at(-1).id })).json.committed).toHaveLength(3)
-  await until('the instance of the dead broker is gone', async () => (await curl.get(`${doomed}/records`)).json.error_code === 40403)
+  expect(
+    (await curl.post('/v1/topics/steady/commit', { id: streams[1]!.events.at(-1).id })).json.committed
+  ).toHaveLength(3)
+  await until(
+    'the instance of the dead broker is gone',
+    async () => (await curl.get(`${doomed}/records`)).json.error_code === 40403
+  )
 })
 
 test('a broker that stops says bye, and when to come back', async () => {

@@ -15,11 +15,21 @@ const numbered = (count: number, padding = '') => Array.from({ length: count }, 
 describe('writing', () => {
   test('keeps key, headers and time, and tells null from empty', async () => {
     await curl.createTopic('one')
-    expect((await write('one?key=%C3%A4&header=a:b:c&header=a:&timestamp=2024-01-01T01:00+01:00', 'hello\n\nid: 1')).json).toEqual({ partition: 0, offset: 0 })
+    expect(
+      (await write('one?key=%C3%A4&header=a:b:c&header=a:&timestamp=2024-01-01T01:00+01:00', 'hello\n\nid: 1')).json
+    ).toEqual({ partition: 0, offset: 0 })
     await write('one?key=', '')
     await write('one?tombstone=true', '')
     expect(await curl.records('one')).toMatchObject([
-      { key: 'ä', value: 'hello\n\nid: 1', timestamp: Date.UTC(2024, 0), headers: [{ key: 'a', value: 'b:c' }, { key: 'a', value: '' }] },
+      {
+        key: 'ä',
+        value: 'hello\n\nid: 1',
+        timestamp: Date.UTC(2024, 0),
+        headers: [
+          { key: 'a', value: 'b:c' },
+          { key: 'a', value: '' }
+        ]
+      },
       { key: '', value: '' },
       { key: null, value: null }
     ])
@@ -33,8 +43,16 @@ describe('writing', () => {
 
   test('lines that were read can be written to another topic', async () => {
     await Promise.all([curl.createTopic('original', 3), curl.createTopic('copy', 3)])
-    await write('original?lines=records', '{"key":"k","value":{"base64":"/wA="},"headers":[{"key":"h"}]}\r\n\n{"key":"k","value":{"a":1}}', lines)
-    await write('copy?lines=records', (await curl.get('/v1/topics/original?follow=false', { accept: lines })).text, lines)
+    await write(
+      'original?lines=records',
+      '{"key":"k","value":{"base64":"/wA="},"headers":[{"key":"h"}]}\r\n\n{"key":"k","value":{"a":1}}',
+      lines
+    )
+    await write(
+      'copy?lines=records',
+      (await curl.get('/v1/topics/original?follow=false', { accept: lines })).text,
+      lines
+    )
     expect(await values('copy')).toEqual([{ base64: '/wA=' }, { a: 1 }])
     expect(await values('copy', 'format=base64')).toEqual(['/wA=', btoa('{"a":1}')])
     expect(await curl.records('copy')).toEqual(await curl.records('original'))
@@ -45,7 +63,10 @@ describe('writing', () => {
     const broken = await write('small', '[1]\n[2\n', lines)
     expect(broken).toMatchObject(refused(400, 400, 'Line 2 is not JSON'))
     expect(broken.json).toMatchObject({ records: 0, nextLine: 1 })
-    expect(await write('small', `[1]\n"${'x'.repeat(300)}"\n[3]\n`, lines)).toMatchObject({ status: 413, json: { records: 2, failedLines: [2], nextLine: 4 } })
+    expect(await write('small', `[1]\n"${'x'.repeat(300)}"\n[3]\n`, lines)).toMatchObject({
+      status: 413,
+      json: { records: 2, failedLines: [2], nextLine: 4 }
+    })
     expect(await values('small')).toEqual([[1], [3]])
   })
 
@@ -56,7 +77,8 @@ describe('writing', () => {
     expect(await write('keyed?kye=1', 'a')).toMatchObject(refused(400, 400, '"kye" is not known'))
     expect(await write('keyed', 'a')).toMatchObject(refused(422, 422, 'key'))
     expect(await write('keyed', '{', 'application/json')).toMatchObject(refused(400, 400, 'not JSON'))
-    for (const type of ['text/plain', lines]) expect((await write('keyed', 'a'.repeat(1_100_000), type)).status).toBe(413)
+    for (const type of ['text/plain', lines])
+      expect((await write('keyed', 'a'.repeat(1_100_000), type)).status).toBe(413)
     expect(await curl.get('/v1/topics/keyed?from=yesterday')).toMatchObject(refused(400, 400, 'earliest, latest'))
     expect((await curl.get('/v1/topics/keyed', { accept: 'text/csv' })).status).toBe(406)
     expect((await curl.get('/v1/topics/keyed?from=0:9')).text).toMatch(/event: error\n.*ends at offset 0/)
@@ -81,8 +103,13 @@ describe('reading', () => {
     for (const year of [2021, 2022, 2023]) await write(`aged?timestamp=${year}-01-01`, String(year))
     expect(await values('aged', 'from=2021-06-01')).toEqual(['2022', '2023'])
     expect(await values('aged', 'from=2024-06-01')).toEqual([])
-    await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.deleteTopicRecords({ topic: 'aged', partitions: [{ partition: 0, offset: '2' }] }))
-    expect(await curl.records('aged', 'from=0:1')).toMatchObject([{ event: 'gap', partition: 0, from: 1, to: 2 }, { value: '2023' }])
+    await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+      admin.deleteTopicRecords({ topic: 'aged', partitions: [{ partition: 0, offset: '2' }] })
+    )
+    expect(await curl.records('aged', 'from=0:1')).toMatchObject([
+      { event: 'gap', partition: 0, from: 1, to: 2 },
+      { value: '2023' }
+    ])
   })
 
   test('follows new records and new partitions, until the topic is deleted', async () => {
@@ -103,13 +130,21 @@ describe('reading', () => {
     await curl.createTopic('packed')
     const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'packer' })
     await producer.connect()
-    for (const [value, end] of [['no', 'abort'], ['yes', 'commit'], [Buffer.alloc(17 << 20), 'commit'], ['after', 'commit']] as const) {
+    for (const [value, end] of [
+      ['no', 'abort'],
+      ['yes', 'commit'],
+      [Buffer.alloc(17 << 20), 'commit'],
+      ['after', 'commit']
+    ] as const) {
       const transaction = await producer.transaction()
       await transaction.send({ topic: 'packed', compression: kafkajs.CompressionTypes.GZIP, messages: [{ value }] })
       await transaction[end]()
     }
     await producer.disconnect()
-    expect(await curl.records('packed', 'isolation=read_committed')).toMatchObject([{ value: 'yes' }, { event: 'error', message: expect.stringContaining('go on at offset 5') }])
+    expect(await curl.records('packed', 'isolation=read_committed')).toMatchObject([
+      { value: 'yes' },
+      { event: 'error', message: expect.stringContaining('go on at offset 5') }
+    ])
     expect(await values('packed', 'from=0:5')).toEqual(['after'])
     expect(await values('packed', 'limit=1')).toEqual(['no'])
   })
@@ -122,7 +157,9 @@ describe('reading', () => {
     const slow = await fetch(url)
     // Another reader gets to the end meanwhile. The slow one then finds that the end is gone.
     expect((await (await fetch(url)).text()).match(/^event: record$/gm)).toHaveLength(count)
-    await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.deleteTopicRecords({ topic: 'long', partitions: [{ partition: 0, offset: '-1' }] }))
+    await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+      admin.deleteTopicRecords({ topic: 'long', partitions: [{ partition: 0, offset: '-1' }] })
+    )
     expect((await slow.text()).slice(-1000)).toContain('event: gap')
   })
 })
@@ -133,7 +170,10 @@ describe('a group', () => {
     await write('work', numbered(3), lines)
     const [first, second] = await curl.records('work', 'group=a%2Fb')
     expect(await values('work', 'group=a%2Fb')).toEqual([[0], [1], [2]])
-    expect((await write('work/commit', second.id)).json).toEqual({ group: 'a/b', committed: [{ partition: 0, offset: 2 }] })
+    expect((await write('work/commit', second.id)).json).toEqual({
+      group: 'a/b',
+      committed: [{ partition: 0, offset: 2 }]
+    })
     expect((await curl.post('/v1/topics/work/commit', first)).json.committed).toEqual([])
     expect(await values('work', 'group=a%2Fb')).toEqual([[2]])
   })
@@ -145,7 +185,9 @@ describe('a group', () => {
     const { id } = (await first.wait('record', 2))[1]
     const second = curl.stream('/v1/topics/shared?group=team')
     const [moved] = await second.wait('record')
-    expect((await write('shared/commit', id)).json.committed).toEqual([{ partition: 1 - moved.data.partition, offset: 1 }])
+    expect((await write('shared/commit', id)).json.committed).toEqual([
+      { partition: 1 - moved.data.partition, offset: 1 }
+    ])
     second.stop()
     expect((await first.wait('record', 3))[2].data).toEqual(moved.data)
     expect(await write('shared/commit', moved.id)).toMatchObject(refused(409, 40903, 'not one of them'))

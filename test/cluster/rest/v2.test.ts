@@ -6,7 +6,8 @@ import { curl, withOneBroker } from './one-broker.ts'
 
 withOneBroker()
 
-const write = (topic: string, ...values: unknown[]) => curl.post(`/topics/${topic}`, { records: values.map((value) => ({ value })) }, v2('json'))
+const write = (topic: string, ...values: unknown[]) =>
+  curl.post(`/topics/${topic}`, { records: values.map((value) => ({ value })) }, v2('json'))
 const valuesOf = (records: Parsed[]) => records.map(({ value }) => value)
 const read = (instance: string, query = '') => curl.get(`${instance}/records?timeout=30000&${query}`)
 
@@ -22,11 +23,16 @@ test('topics, partitions and brokers are described', async () => {
   const partition = { partition: 1, leader: 1, replicas: [{ broker: 1, leader: true, in_sync: true }] }
   expect((await curl.get('/brokers')).json).toEqual({ brokers: [1] })
   expect((await curl.get('/topics')).json).toContain('shown')
-  expect((await curl.get('/topics/shown')).json).toMatchObject({ configs: { 'retention.ms': '1000000' }, partitions: [{}, partition] })
+  expect((await curl.get('/topics/shown')).json).toMatchObject({
+    configs: { 'retention.ms': '1000000' },
+    partitions: [{}, partition]
+  })
   expect((await curl.get('/topics/shown/partitions/1')).json).toEqual(partition)
   expect((await curl.get('/topics/shown/partitions/1/offsets')).json).toEqual({ beginning_offset: 0, end_offset: 2 })
   expect(await curl.get('/topics/shown/partitions/2')).toMatchObject(refused(404, 40402, 'no partition 2'))
-  expect((await read('/topics/shown/partitions/1', 'offset=1')).json).toMatchObject([{ offset: 1, key: null, value: btoa('2') }])
+  expect((await read('/topics/shown/partitions/1', 'offset=1')).json).toMatchObject([
+    { offset: 1, key: null, value: btoa('2') }
+  ])
   expect(await read('/topics/shown/partitions/1', 'offset=5')).toMatchObject(refused(400, 40002, 'ends at offset 2'))
 })
 
@@ -37,10 +43,13 @@ describe('writing', () => {
     ['protobuf', 'syntax = "proto3"; message R { int64 n = 1; }', '{"n":"9007199254740993"}']
   ])('%s is read as it was written, also by /v1', async (format, schema, value) => {
     await curl.createTopic(format)
-    const post = (fields: string, given = value) => curl.post(`/topics/${format}`, `{${fields}"records":[{"value":${given}},{"value":null}]}`, v2(format))
+    const post = (fields: string, given = value) =>
+      curl.post(`/topics/${format}`, `{${fields}"records":[{"value":${given}},{"value":null}]}`, v2(format))
     const { json } = await post(`"value_schema":${JSON.stringify(schema)},`)
     expect(json).toMatchObject({ key_schema_id: null, offsets: [{ offset: 0, error: null }, { offset: 1 }] })
-    expect(await post(`"value_schema_id":${json.value_schema_id},`, '{"n":"x"}')).toMatchObject(refused(422, 42203, 'records[0].value'))
+    expect(await post(`"value_schema_id":${json.value_schema_id},`, '{"n":"x"}')).toMatchObject(
+      refused(422, 42203, 'records[0].value')
+    )
     expect(await post('')).toMatchObject(refused(422, 42202, 'value_schema_id'))
     expect(await post('"value_schema":"{",')).toMatchObject(refused(422, 42205, `${format}-value`))
     expect(await post('"value_schema_id":999,')).toMatchObject(refused(422, 42205, '999'))
@@ -53,14 +62,29 @@ describe('writing', () => {
 
   test('a refused record has the reason of its leader, and the others are written', async () => {
     await curl.createTopic('typed', 1, { 'confluent.value.schema.validation': 'true' })
-    const reply = await curl.post('/topics/typed', { records: [{ key: 'AA==' }, { value: btoa('\0\0\0\0\x63a') }, {}] }, v2('binary'))
-    expect(reply).toMatchObject({ status: 200, json: { offsets: [{ offset: 0 }, { offset: null, error_code: 50002, error: expect.stringMatching(/id 99 .*typed-value/) }, { offset: 1 }] } })
+    const reply = await curl.post(
+      '/topics/typed',
+      { records: [{ key: 'AA==' }, { value: btoa('\0\0\0\0\x63a') }, {}] },
+      v2('binary')
+    )
+    expect(reply).toMatchObject({
+      status: 200,
+      json: {
+        offsets: [
+          { offset: 0 },
+          { offset: null, error_code: 50002, error: expect.stringMatching(/id 99 .*typed-value/) },
+          { offset: 1 }
+        ]
+      }
+    })
   })
 
   test('a wrong body writes nothing, and names its field', async () => {
     await curl.createTopic('untouched')
     const post = (body: unknown, type = v2('binary')) => curl.post('/topics/untouched', body, type)
-    expect(await post({ records: [{}, { value: 'a b' }] })).toMatchObject(refused(400, 400, '"records[1].value" must be a string in base64'))
+    expect(await post({ records: [{}, { value: 'a b' }] })).toMatchObject(
+      refused(400, 400, '"records[1].value" must be a string in base64')
+    )
     expect(await post({ records: [{}, { partition: 7 }] })).toMatchObject(refused(404, 40402, 'partition 7'))
     expect(await post({ value: { type: 'JSON', data: 1 } })).toMatchObject(refused(422, 422, '/v3/clusters'))
     expect(await post('hello', 'text/plain')).toMatchObject(refused(415, 415, '/v1/topics'))
@@ -78,7 +102,9 @@ describe('a consumer instance', () => {
       return instance
     }
     const instance = await subscribed()
-    const committed = async () => (await curl.get(`${instance}/offsets`, { body: { partitions: [{ topic: 'first', partition: 0 }] } })).json.offsets[0].offset
+    const committed = async () =>
+      (await curl.get(`${instance}/offsets`, { body: { partitions: [{ topic: 'first', partition: 0 }] } })).json
+        .offsets[0].offset
     expect(valuesOf((await read(instance, 'max_bytes=1')).json)).toEqual([1])
     expect(await committed()).toBe(0)
     expect(valuesOf((await read(instance, 'max_bytes=1')).json)).toEqual([2])
@@ -122,7 +148,10 @@ describe('a consumer instance', () => {
     expect(await after('positions/beginning', { partitions: [place] })).toEqual(['aa', 'bb'])
     expect(valuesOf((await read(instance)).json)).toEqual(['cc'])
     expect(await after('positions', { offsets: [{ ...place, offset: 1 }] })).toEqual(['bb', 'cc'])
-    expect(await after('positions', { timestamps: [{ ...place, timestamp: '2020-01-01T00:00:00Z' }] })).toEqual(['aa', 'bb'])
+    expect(await after('positions', { timestamps: [{ ...place, timestamp: '2020-01-01T00:00:00Z' }] })).toEqual([
+      'aa',
+      'bb'
+    ])
     expect((await curl.get(`${instance}/offsets`)).json).toEqual({ offsets: [] })
     await curl.post(`${instance}/offsets`, { offsets: [{ ...place, offset: 0, metadata: 'note' }] })
     expect((await curl.get(`${instance}/offsets`)).json.offsets).toEqual([{ ...place, offset: 1, metadata: 'note' }])
@@ -136,7 +165,8 @@ describe('a consumer instance', () => {
     for (const value of ['1', 'oops', '3']) await curl.post('/v1/topics/mixed', value, 'text/plain')
     const instance = await assigned('mixed')
     expect(valuesOf((await read(instance)).json)).toEqual([1])
-    for (let times = 0; times < 2; times++) expect(await read(instance)).toMatchObject(refused(422, 42203, 'go on at offset 2'))
+    for (let times = 0; times < 2; times++)
+      expect(await read(instance)).toMatchObject(refused(422, 42203, 'go on at offset 2'))
   })
 
   test('keeps the records of a read whose client has gone', async () => {
@@ -158,8 +188,12 @@ describe('a consumer instance', () => {
     expect(await curl.post('/consumers/states', { name: 'only' })).toMatchObject(refused(409, 40902, 'exists'))
     expect(await curl.post('/consumers/states', { format: 'xml' })).toMatchObject(refused(422, 42204, 'binary, json'))
     expect(await curl.get(`${instance}/records`, { accept: v2('avro') })).toMatchObject(refused(406, 40601, v2('json')))
-    expect(await curl.post(`${instance}/subscription`, { topics: ['states'] })).toMatchObject(refused(409, 40901, 'DELETE'))
-    expect(await curl.post(`${instance}/subscription`, { topic_pattern: '(' })).toMatchObject(refused(422, 422, 'regular expression'))
+    expect(await curl.post(`${instance}/subscription`, { topics: ['states'] })).toMatchObject(
+      refused(409, 40901, 'DELETE')
+    )
+    expect(await curl.post(`${instance}/subscription`, { topic_pattern: '(' })).toMatchObject(
+      refused(422, 422, 'regular expression')
+    )
     await curl.call('DELETE', `${instance}/subscription`)
     expect(await read(instance)).toMatchObject(refused(409, 40903, 'nothing to read'))
   })

@@ -5,7 +5,7 @@ import { logPlace } from '@gregor/cli/client/offsets'
 import { partitionText, type TopicPartition } from '@gregor/cli/client/partitions'
 import { offsetsAt } from '@gregor/cli/commands/consume/start'
 import { CommandError } from '@gregor/cli/faults'
-import type { HttpRequest, OpenSession } from '@gregor/http'
+import { type HttpRequest, onAbort, type OpenSession } from '@gregor/http'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { nextTurn, retryPauseMs } from '../waiting.ts'
 import { Cursor } from './cursor.ts'
@@ -151,9 +151,9 @@ export class RecordReader {
   async #sleep(delayMs: number, signal: AbortSignal): Promise<void> {
     const woken = new Promise<void>((resolve) => (this.#wake = resolve))
     const timer = this.#context.node.scheduler.after(delayMs, this.#wake)
-    signal.addEventListener('abort', this.#wake)
+    const stopListening = onAbort(signal, this.#wake)
     await woken
-    signal.removeEventListener('abort', this.#wake)
+    stopListening()
     timer.cancel()
   }
 

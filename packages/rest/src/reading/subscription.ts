@@ -10,6 +10,8 @@ import type { RecordReader } from './record-reader.ts'
 /** How often a member without partitions asks for some while its client waits. */
 const hurryEveryMs = 500
 
+type NamedTopic = Assignment['topics'][number] & { readonly name: string }
+
 export interface SubscriptionOptions extends MemberOptions {
   /** For partitions in which the group has no offset. */
   readonly begin: Begin
@@ -67,17 +69,8 @@ export class Subscription {
     if (assignment === this.#followed) return
     const topics = await this.#named(assignment)
     if (topics === undefined) return
-    // Others may have read on while the member was out, and a topic with a new id has other records.
-    const keptIds =
-      assignment.incarnation === this.#followed.incarnation ? this.#followed.topics.map(({ topicId }) => topicId) : []
-    const kept = topics.filter(({ topicId }) => keptIds.includes(topicId)).flatMap(({ places }) => places)
-    const revoked = without(this.#reader.positions, kept)
-    await this.#options.onRevoke?.(revoked)
-    this.#reader.remove(revoked)
-    const given = without(
-      topics.flatMap(({ places }) => places),
-      this.#reader.positions
-    )
+    await this.#revoke(assignment, topics)
+    const given = without(placesIn(topics), this.#reader.positions)
     this.#reader.seek(await new GroupOffsets(this.#session, this.#options.group).orElse(given, this.#options.begin))
     this.#member.own(assignment)
     this.#followed = assignment
@@ -97,6 +90,18 @@ export class Subscription {
     return done === true
   }
 
+  async #revoke({ incarnation }: Assignment, topics: readonly NamedTopic[]): Promise<void> {
+    // Positions in a deleted topic mean nothing in a new one of its name.
+    const knownIds = new Set(this.#followed.topics.map(({ topicId }) => topicId))
+    const newNames = new Set(topics.filter(({ topicId }) => !knownIds.has(topicId)).map(({ name }) => name))
+    this.#reader.remove(this.#reader.positions.filter(({ topic }) => newNames.has(topic)))
+    // Others may have read on while the member was out.
+    const kept = incarnation === this.#followed.incarnation ? placesIn(topics) : []
+    const revoked = without(this.#reader.positions, kept)
+    await this.#options.onRevoke?.(revoked)
+    this.#reader.remove(revoked)
+  }
+
   #hurry(): void {
     const nowMs = this.#session.clock.monotonicMs()
     if (nowMs - this.#hurriedAtMs < hurryEveryMs) return
@@ -105,16 +110,16 @@ export class Subscription {
   }
 
   /** Undefined while this broker does not know all topics that the coordinator has assigned. */
-  async #named({ topics }: Assignment): Promise<{ topicId: string; places: TopicPartition[] }[] | undefined> {
+  async #named({ topics }: Assignment): Promise<NamedTopic[] | undefined> {
     const { subscription } = this.#options
     const known = await this.#session.cluster.metadata(
       'subscribedTopicNames' in subscription ? subscription.subscribedTopicNames : null
     )
     const names = new Map<string, string | null>(known.topics.map(({ topicId, name }) => [topicId, name]))
     if (!topics.every(({ topicId }) => names.has(topicId))) return undefined
-    return topics.map(({ topicId, partitions }) => ({
-      topicId,
-      places: partitions.map((partition) => ({ topic: names.get(topicId)!, partition }))
-    }))
+    return topics.map((topic) => ({ ...topic, name: names.get(topic.topicId)! }))
   }
 }
+
+const placesIn = (topics: readonly NamedTopic[]): TopicPartition[] =>
+  topics.flatMap(({ name, partitions }) => partitions.map((partition) => ({ topic: name, partition })))

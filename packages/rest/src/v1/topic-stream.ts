@@ -87,7 +87,7 @@ export class TopicStream {
         group,
         subscription: { subscribedTopicNames: [topic.name] },
         begin: (places) => Promise.resolve(this.#startOf(places)),
-onAssignment: () => this.#onAssignment()
+        onAssignment: () => this.#onAssignment()
       })
   }
 
@@ -113,7 +113,7 @@ onAssignment: () => this.#onAssignment()
 
   /** A client that does not read must not keep partitions from the members that they are given to. */
   async #followGroupUntil(sent: Promise<void>): Promise<void> {
-    for (let isSent = false; !isSent; ) {
+    for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))
       await this.#subscription?.follow()
       isSent = await Promise.race([sent.then(() => true), assigned])

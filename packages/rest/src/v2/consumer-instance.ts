@@ -5,7 +5,7 @@ import { logPlace } from '@gregor/cli/client/offsets'
 import { partitionText, type TopicPartition } from '@gregor/cli/client/partitions'
 import type { MemberOptions } from '@gregor/cli/commands/consume/group-member'
 import type { CommittedOffset } from '@gregor/cli/commands/groups/committed'
-import { type HttpRequest, type OpenSession, rights } from '@gregor/http'
+import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt, without } from '../reading/offsets.ts'
 import { RecordReader } from '../reading/record-reader.ts'
@@ -131,6 +131,7 @@ export class ConsumerInstance {
     // What was fetched ahead must not outlast the right to it.
     if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic))) this.#reader.forget()
     const signal = this.#signalOfRead(request)
+    await this.#subscription?.follow()
     await this.#autoCommit(this.#reader.positions)
     const records = await poll(request, this.#reader, {
       ...this.settings,
@@ -163,8 +164,7 @@ export class ConsumerInstance {
   #signalOfRead({ signal }: HttpRequest): AbortSignal {
     const reading = new AbortController()
     this.#endRead = () => reading.abort()
-    if (signal.aborted) reading.abort()
-    signal.addEventListener('abort', this.#endRead, { once: true })
+    onAbort(signal, this.#endRead)
     return reading.signal
   }
 

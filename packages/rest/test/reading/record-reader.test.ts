@@ -1,0 +1,102 @@
+import { setImmediate as settled } from 'node:timers/promises'
+import { beforeAll, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { CommandError } from '@gregor/cli/faults'
+import { BatchBuilder, ErrorCode, type NewRecord, prepareZstd, setBaseOffset } from '@gregor/protocol'
+import type { FetchRequest } from '@gregor/protocol/messages/fetch'
+import { RecordReader } from '../../src/reading/record-reader.ts'
+import { fakeRequest } from '../support/fake-request.ts'
+
+const batchRecords = 4
+const end = 10
+
+// The first fetch would else wait for it in real time.
+beforeAll(() => prepareZstd())
+
+function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
+  const builder = new BatchBuilder()
+  for (let count = 0; count < batchRecords; count++) builder.add({ key: null, value: null, timestamp: 0, ...record })
+  const batch = builder.build()
+  setBaseOffset(batch, 0, offset - (offset % batchRecords))
+  return batch
+}
+
+/** A reader of three partitions, whose fetches wait until the test answers them. */
+function reading(record: Partial<NewRecord> = {}) {
+  const leaders = [1, 2, 1]
+  const fetches: { readonly broker: number; answer(errorCode?: number): void; fail(): void }[] = []
+  const { request, time } = fakeRequest(leaders, async (_, { topics }: FetchRequest, broker) => {
+    const errorCode = await new Promise<number | undefined>((answer, reject) =>
+      fetches.push({ broker, answer, fail: () => reject(new CommandError('gone')) })
+    )
+    const partitions = topics[0]!.partitions.map(({ partition, fetchOffset }) => ({
+      partitionIndex: partition,
+      errorCode: errorCode ?? ErrorCode.NONE,
+      records: batchAround(fetchOffset, record)
+    }))
+    return { responses: [{ topic: 't', partitions }] }
+  })
+  const reader = new RecordReader(request, {
+    readCommitted: false,
+    endOf: () => end,
+    outOfRange: (_, { start }) => start
+  })
+  reader.seek(leaders.map((_, partition) => ({ topic: 't', partition, offset: 0 })))
+  const take = async (records: number) => {
+    const waited = settled()
+      .then(() => settled())
+      .then(() => time.advance(1000))
+    return (await Promise.all([reader.next({ waitMs: 1000, signal: request.signal }, { records }), waited]))[0]
+  }
+  return { reader, leaders, fetches, take }
+}
+
+test('each record comes once and in order, whatever happens to fetches, leaders and memory', async () => {
+  const acts = ['take', 'take', 'unread', 'answer', 'answer', 'refuse', 'fail', 'elect', 'forget'] as const
+  const scripts = fc.array(fc.tuple(fc.constantFrom(...acts), fc.nat(2)), { minLength: 20, maxLength: 60 })
+  await fc.assert(
+    fc.asyncProperty(scripts, async (script) => {
+      const { reader, leaders, fetches, take } = reading()
+      const offsets: number[][] = [[], [], []]
+      const deliver = async (count: number) => {
+        for (const { partition, offset } of await take(count)) offsets[partition]!.push(offset)
+      }
+      for (const [act, n] of script) {
+        if (act === 'take') await deliver(n + 1)
+        else if (act === 'unread') reader.unread(await take(n + 1))
+        else if (act === 'elect') leaders[n] = 3 - leaders[n]!
+        else if (act === 'forget') reader.forget()
+        else if (act === 'fail') fetches.splice(n, 1)[0]?.fail()
+        else fetches.splice(n, 1)[0]?.answer(act === 'refuse' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE)
+      }
+      for (let round = 0; round < end; round++) {
+        for (const fetch of fetches.splice(0)) fetch.answer()
+        await deliver(Infinity)
+      }
+      expect(offsets).toEqual(leaders.map(() => Array.from({ length: end }, (_, offset) => offset)))
+    }),
+    { numRuns: 50 }
+  )
+})
+
+test('a silent leader delays no other, and a leader is asked again only when its records are taken', async () => {
+  const { fetches, take } = reading()
+  await take(1)
+  fetches.find(({ broker }) => broker === 2)!.answer()
+  for (const offset of [0, 1, 2]) expect(await take(1)).toMatchObject([{ partition: 1, offset }])
+  expect(fetches).toHaveLength(2)
+})
+
+test('a lost right ends the reading', async () => {
+  const { fetches, take } = reading()
+  await take(1)
+  fetches[0]!.answer(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+  await expect(take(1)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
+})
+
+test('a record with countless headers is not unpacked', async () => {
+  const { fetches, take } = reading({ headers: Array.from({ length: 10_001 }, () => ({ key: '', value: null })) })
+  await take(1)
+  fetches[0]!.answer()
+  await expect(take(1)).rejects.toThrow(/more than 10000 headers.*go on at offset 4/)
+})
