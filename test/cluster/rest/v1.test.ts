@@ -10,7 +10,13 @@ withOneBroker()
 
 const write = (path: string, body: string, type = 'text/plain') => curl.post(`/v1/topics/${path}`, body, type)
 const values = async (topic: string, query?: string) => (await curl.records(topic, query)).map(({ value }) => value)
-const numbered = (count: number, padding = '') => Array.from({ length: count }, (_, n) => `[${n}${padding}]\n`).join('')
+const numbered = (count: number) => Array.from({ length: count }, (_, n) => `[${n}]\n`).join('')
+
+const deleteBefore = (topic: string, offset: number) =>
+  withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
+    await admin.fetchTopicOffsets(topic)
+    await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: String(offset) }] })
+  })
 
 describe('writing', () => {
   test('keeps key, headers and time, and tells null from empty', async () => {
@@ -103,9 +109,7 @@ describe('reading', () => {
     for (const year of [2021, 2022, 2023]) await write(`aged?timestamp=${year}-01-01`, String(year))
     expect(await values('aged', 'from=2021-06-01')).toEqual(['2022', '2023'])
     expect(await values('aged', 'from=2024-06-01')).toEqual([])
-    await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
-      admin.deleteTopicRecords({ topic: 'aged', partitions: [{ partition: 0, offset: '2' }] })
-    )
+    await deleteBefore('aged', 2)
     expect(await curl.records('aged', 'from=0:1')).toMatchObject([
       { event: 'gap', partition: 0, from: 1, to: 2 },
       { value: '2023' }
@@ -151,15 +155,15 @@ describe('reading', () => {
 
   test('fetches no further than its client reads', async () => {
     await curl.createTopic('long')
-    const count = 600
-    expect((await write('long', numbered(count, ' '.repeat(100_000)), lines)).json.records).toBe(count)
+    // As JSON these bytes grow sixfold, beyond what sockets can hold.
+    const line = `{"value":{"base64":"${Buffer.alloc(100_000).toString('base64')}"}}\n`
+    const count = 50
+    expect((await write('long?lines=records', line.repeat(count), lines)).json.records).toBe(count)
     const url = `${curl.url}/v1/topics/long?follow=false`
     const slow = await fetch(url)
     // Another reader gets to the end meanwhile. The slow one then finds that the end is gone.
     expect((await (await fetch(url)).text()).match(/^event: record$/gm)).toHaveLength(count)
-    await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
-      admin.deleteTopicRecords({ topic: 'long', partitions: [{ partition: 0, offset: '-1' }] })
-    )
+    await deleteBefore('long', count)
     expect((await slow.text()).slice(-1000)).toContain('event: gap')
   })
 })
