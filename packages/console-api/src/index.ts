@@ -7,6 +7,7 @@ import { movesRoutes } from './moves/index.ts'
 import { overviewRoutes } from './overview/index.ts'
 import { quorumRoutes } from './quorum/index.ts'
 import { recordsRoutes } from './records/index.ts'
+import { schemasRoutes } from './schemas/index.ts'
 import { topicsRoutes } from './topics/index.ts'
 import { transactionsRoutes } from './transactions/index.ts'
 import { vitalsRoutes } from './vitals/index.ts'
@@ -24,6 +25,7 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...recordsRoutes,
   ...configsRoutes,
   ...groupsRoutes,
+  ...schemasRoutes,
   ...transactionsRoutes,
   ...accessRoutes
 ]

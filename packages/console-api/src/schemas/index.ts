@@ -1,0 +1,82 @@
+import { json, noContent, type Route } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import { changeLevel, deleteSchema } from './change.ts'
+import { registerDraft, tryDraft } from './draft.ts'
+import { describeSubject, describeVersion, listSubjects } from './read.ts'
+import { RegistryClient, url } from './registry-client.ts'
+
+const toRead = "Describe on the subject's topic"
+
+export const schemasRoutes: readonly Route[] = [
+  {
+    method: 'GET',
+    path: '/console/api/subjects',
+    doc: 'Lists the subjects with their latest versions.',
+    right: toRead,
+    handle: async (request) => json(await listSubjects(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/subjects',
+    doc: 'Registers a schema.',
+    right: "Write on the subject's topic",
+    handle: async (request) => json(await registerDraft(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/subjects/try',
+    doc: 'Tells whether a schema could be registered, or why not.',
+    right: toRead,
+    isReadOnly: true,
+    handle: async (request) => json(await tryDraft(request))
+  },
+  {
+    method: 'GET',
+    path: '/console/api/subject',
+    doc: 'Returns the versions and the level of `subject`.',
+    right: toRead,
+    handle: async (request) => json(await describeSubject(request, Fields.ofQuery(request).text('subject')))
+  },
+  {
+    method: 'DELETE',
+    path: '/console/api/subject',
+    doc: 'Deletes `subject` or its `version`: softly first, then with `permanent=true`.',
+    right: "Delete on the subject's topic",
+    handle: (request) => deleteSchema(request).then(() => noContent)
+  },
+  {
+    method: 'GET',
+    path: '/console/api/subject/version',
+    doc: 'Returns a `version` of `subject`, and what refers to it.',
+    right: toRead,
+    handle: async (request) => {
+      const query = Fields.ofQuery(request)
+      return json(
+        await describeVersion(new RegistryClient(request), {
+          subject: query.text('subject'),
+          version: query.integer('version')
+        })
+      )
+    }
+  },
+  {
+    method: 'PUT',
+    path: '/console/api/subject/level',
+    doc: 'Sets the compatibility level of `subject`, or the default.',
+    right: "AlterConfigs on the subject's topic, or on the cluster",
+    handle: (request) => changeLevel(request).then(() => noContent)
+  },
+  {
+    method: 'GET',
+    path: '/console/api/schema-ids/{id}',
+    doc: 'Lists the versions that have an id.',
+    right: toRead,
+    handle: async (request) =>
+      json(
+        (await new RegistryClient(request).find(
+          'GET',
+          url`/schemas/ids/${request.param('id')}/versions?deleted=true`
+        )) ?? []
+      )
+  }
+]

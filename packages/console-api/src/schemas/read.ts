@@ -1,0 +1,82 @@
+import { type HttpRequest, rights } from '@gregor/http'
+import { lackedRight, registryOf } from '@gregor/registry'
+import type { SchemaText, SchemaVersionAnswer, SubjectAnswer, SubjectsAnswer, SubjectVersion } from './answers.ts'
+import { indented } from './indented.ts'
+import { RegistryClient, url } from './registry-client.ts'
+
+const referrersMax = 100
+
+export async function listSubjects(request: HttpRequest): Promise<SubjectsAnswer> {
+  const { node, caller } = request
+  return {
+    subjects: await registryOf(node).overview(caller),
+    level: await new RegistryClient(request).levelInForce(),
+    isFiltered: !caller.may(rights.topic.describe, '*'),
+    denied: { configure: caller.lacks(rights.cluster.alterConfigs) }
+  }
+}
+
+export async function describeSubject(request: HttpRequest, subject: string): Promise<SubjectAnswer> {
+  const { caller, node } = request
+  const registry = new RegistryClient(request)
+  const [live = [], level, ownLevel = null, { mode }] = await Promise.all([
+    registry.find<number[]>('GET', url`/subjects/${subject}/versions`),
+    registry.levelInForce(subject),
+    registry.level(url`/config/${subject}`),
+    registry.ask<{ mode: string }>('GET', url`/mode/${subject}?defaultToGlobal=true`)
+  ])
+  const all = await registry.ask<number[]>('GET', url`/subjects/${subject}/versions?deleted=true`)
+  const alive = new Set(live)
+  const topic = subject.replace(/-(?:key|value)$/, '')
+  return {
+    subject,
+    versions: all.map((version) => ({ version, deleted: !alive.has(version) })),
+    deleted: live.length === 0,
+    latest: await schemaText(registry, { subject, version: live.at(-1) ?? all.at(-1)! }),
+    level,
+    ownLevel,
+    mode,
+    topic: node.metadata.image.topicByName(topic)?.name ?? null,
+    denied: Object.fromEntries(
+      (['register', 'delete', 'configure'] as const).map((act) => [act, lackedRight(caller, act, subject)])
+    )
+  }
+}
+
+export async function describeVersion(
+  registry: RegistryClient,
+  { subject, version }: SubjectVersion
+): Promise<SchemaVersionAnswer> {
+  const text = await schemaText(registry, { subject, version })
+  const referrers =
+    (await registry.find<number[]>('GET', url`/subjects/${subject}/versions/${version}/referencedby`)) ?? []
+  // Ids are counted in each context.
+  const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
+  const [own = [], ...referring] = await Promise.all(
+    [text.id, ...referrers.slice(0, referrersMax)].map((id) =>
+      registry.find<SubjectVersion[]>('GET', url`/schemas/ids/${id}/versions?subject=${context}`)
+    )
+  )
+  const sameAs = own.filter((other) => other.subject !== subject || other.version !== version)
+  return { ...text, sameAs, referencedBy: referring.flatMap((versions) => versions ?? []) }
+}
+
+async function schemaText(registry: RegistryClient, { subject, version }: SubjectVersion): Promise<SchemaText> {
+  type Stored = Pick<SchemaText, 'id' | 'schema'> & Partial<SchemaText>
+  const {
+    id,
+    guid,
+    schema,
+    schemaType = 'AVRO',
+    references = []
+  } = await registry.ask<Stored>('GET', url`/subjects/${subject}/versions/${version}?deleted=true`)
+  return {
+    subject,
+    version,
+    id,
+    guid,
+    schemaType,
+    references,
+    schema: schemaType === 'PROTOBUF' ? schema : indented(schema)
+  }
+}

@@ -1,0 +1,53 @@
+import { HttpError, type HttpRequest, type Method } from '@gregor/http'
+
+const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-properties': 'true' }
+
+/** A template tag that escapes names: url`/subjects/${subject}`. */
+export function url(texts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
+  // The way through bytes replaces half a surrogate pair, which cannot be escaped.
+  return String.raw(texts, ...names.map((name) => encodeURIComponent(Buffer.from(String(name)).toString())))
+}
+
+/** Uses the registry's own API as the caller, so the console can do nothing that a client could not. */
+export class RegistryClient {
+  readonly #request: HttpRequest
+
+  constructor(request: HttpRequest) {
+    this.#request = request
+  }
+
+  async ask<Answer>(method: Method, url: string, body?: object): Promise<Answer> {
+    const { caller, node, signal } = this.#request
+    const answer = await caller.askBroker(node.nodeId, {
+      method,
+      url,
+      headers,
+      signal,
+      body: JSON.stringify(body) ?? ''
+    })
+    const value: unknown = JSON.parse(answer.body.toString())
+    if (answer.status === 200) return value as Answer
+    const { error_code: code, message } = value as { error_code: number; message: string }
+    throw new HttpError(answer.status, message, { code })
+  }
+
+  /** Undefined in place of 404. */
+  async find<Answer>(method: Method, url: string, body?: object): Promise<Answer | undefined> {
+    try {
+      return await this.ask<Answer>(method, url, body)
+    } catch (error) {
+      if (error instanceof HttpError && error.status === 404) return undefined
+      throw error
+    }
+  }
+
+  /** The compatibility level at the address of a config. */
+  async level(url: string): Promise<string | undefined> {
+    return (await this.find<{ compatibilityLevel?: string }>('GET', url))?.compatibilityLevel
+  }
+
+  async levelInForce(subject?: string): Promise<string> {
+    const address = subject === undefined ? '/config' : url`/config/${subject}?defaultToGlobal=true`
+    return (await this.ask<{ compatibilityLevel: string }>('GET', address)).compatibilityLevel
+  }
+}
