@@ -223,6 +223,10 @@ describe('records and groups', () => {
     expect((await json<Groups>(['groups', 'describe', 'readers'])).groups[0]!.totalLag).toBe(0)
     await json([...reset, '--execute'])
     expect((await json<Groups>(['groups', 'describe', 'readers'])).groups[0]!.totalLag).toBe(500 - 21)
+    const shifted = await json(['groups', 'reset-offsets', 'readers', '-t', 'orders:1', '--shift-by', '-2'])
+    expect(shifted).toMatchObject({ partitions: [{ partition: 1, from: 7, to: 5 }] })
+    const copied = await json(['groups', 'reset-offsets', 'others', '--all-topics', '--from-group', 'readers'])
+    expect(copied).toMatchObject({ partitions: [{ to: 7 }, { to: 7 }, { to: 7 }] })
     expect(await json(['groups', 'list'])).toMatchObject({ groups: [{ id: 'readers', state: 'Empty' }] })
     expect(await json(['groups', 'delete', 'readers'])).toEqual({ deleted: ['readers'] })
     expect((await failure(['groups', 'describe', 'readers'])).message).toMatch(

@@ -44,6 +44,8 @@ function resourceCommand(acls: Command, name: string, description: string): Comm
     .option('--group <id>', 'a consumer group; * = all')
     .option('--transactional-id <id>', 'a transactional id; * = all')
     .option('--cluster', 'the cluster itself')
+    .option('--delegation-token <id>', 'a delegation token; * = all')
+    .option('--user-principal <principal>', 'the owner of delegation tokens, such as User:alice')
 }
 
 function changingCommand(acls: Command, name: string, description: string): Command {

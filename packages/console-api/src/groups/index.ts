@@ -3,7 +3,7 @@ import type { GroupListAnswer, OffsetPreviewAnswer } from './answers.ts'
 import { deleteGroup, moveOffsets } from './change.ts'
 import { describeGroup } from './describe.ts'
 import { listKeptOffsets } from './kept-offsets.ts'
-import { groupRow, worstFirst } from './lag-total.ts'
+import { groupRow, lateFirst } from './lag-total.ts'
 import { groupLags } from './lags.ts'
 import { previewMoves } from './preview.ts'
 
@@ -11,12 +11,12 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/console/api/groups',
-    doc: 'Lists the groups with their lag, worst first.',
+    doc: 'Lists the groups with their lag.',
     right: 'Describe on each group and topic; Read on a topic for the lag in seconds',
     handle: async (request) => {
       const { groups, missing } = await groupLags(request)
       const isFiltered = !request.caller.may(rights.cluster.describe)
-      return json({ groups: groups.sort(worstFirst).map(groupRow), missing, isFiltered } satisfies GroupListAnswer)
+      return json({ groups: groups.sort(lateFirst).map(groupRow), missing, isFiltered } satisfies GroupListAnswer)
     }
   },
   {

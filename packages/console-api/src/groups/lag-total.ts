@@ -16,6 +16,11 @@ type Lag = Pick<PartitionLag, 'lag' | 'lagSeconds'>
 export const worstFirst = (a: Lag, b: Lag): number =>
   (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0) || (b.lag ?? 0) - (a.lag ?? 0)
 
+const isLate = ({ lagSeconds }: Lag): boolean => (lagSeconds ?? 0) >= 60
+
+/** Groups that keep up count as equal, so that their rows do not change places at each look. */
+export const lateFirst = (a: Lag, b: Lag): number => (isLate(a) || isLate(b) ? worstFirst(a, b) : 0)
+
 export function lagTotal(partitions: readonly PartitionLag[]): LagTotal {
   const known = partitions.filter(({ lag }) => lag !== null).sort(worstFirst)
   const [first] = known

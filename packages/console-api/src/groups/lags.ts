@@ -2,6 +2,7 @@ import { groupBy } from '@gregor/base'
 import { atBrokers } from '@gregor/cli/client/at-brokers'
 import { answerText } from '@gregor/cli/client/checked'
 import type { Cluster } from '@gregor/cli/client/cluster'
+import { partitionText, type TopicPartition } from '@gregor/cli/client/partitions'
 import { offsetsOfGroups } from '@gregor/cli/commands/groups/committed'
 import { lagInRecords, logEnds } from '@gregor/cli/commands/groups/lag'
 import { allGroups, type ListedGroup } from '@gregor/cli/commands/groups/list'
@@ -9,11 +10,12 @@ import { type HttpRequest, rights } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { withLagSeconds } from './lag-seconds.ts'
 import { type LagTotal, lagTotal, worstFirst } from './lag-total.ts'
+import { mapInTurns } from './map-in-turns.ts'
 
 export interface GroupLag extends ListedGroup, LagTotal {}
 
 /** A coordinator answers a request in one turn of its event loop. */
-const groupsPerRequest = 100
+const groupsPerRequest = 50
 
 /**
  * The lag of all groups that the caller may see, for every page that shows one. `missing` says why some may be absent. With
@@ -28,14 +30,20 @@ export async function groupLags(
   const describable = listed.groups.filter(({ id }) => request.caller.may(rights.group.describe, id))
   const { found, missing } = await offsetsOf(cluster, describable)
   const offsets = new Map(found.map((answer) => [answer.group, answer.offsets]))
-  const ends = await logEnds(cluster, [...offsets.values()].flat())
-  const inRecords = listed.groups.map(({ id }) => (offsets.get(id) ?? []).map((offset) => lagInRecords(offset, ends)))
+  const partitions = new Map<string, TopicPartition>()
+  await mapInTurns(request.node, found, (answer) =>
+    answer.offsets.forEach((at) => partitions.set(partitionText(at), at))
+  )
+  const ends = await logEnds(cluster, [...partitions.values()])
+  const inRecords = await mapInTurns(request.node, listed.groups, ({ id }) =>
+    (offsets.get(id) ?? []).map((offset) => lagInRecords(offset, ends))
+  )
   const lags = seconds ? await withLagSeconds(request, inRecords) : inRecords
   const refusals = found
     .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     .map(({ errorCode }) => answerText(errorCode))
   return {
-    groups: listed.groups.map((group, index) => ({ ...group, ...lagTotal(lags[index]!) })),
+    groups: await mapInTurns(request.node, listed.groups, (group, index) => ({ ...group, ...lagTotal(lags[index]!) })),
     missing: [...new Set([...listed.missing, ...missing, ...refusals])]
   }
 }

@@ -3,6 +3,9 @@ import type { FetchPosition } from '@gregor/cli/client/fetch'
 import { partitionText } from '@gregor/cli/client/partitions'
 import { firstRecord, recordsAt } from '@gregor/cli/commands/groups/records-at'
 import { type HttpRequest, rights } from '@gregor/http'
+import type { KafkaRecord } from '@gregor/protocol'
+import { registryOf } from '@gregor/registry'
+import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
 import type { NextRecord } from './answers.ts'
 
 const partitionsMax = 50
@@ -10,9 +13,10 @@ const glimpseBytes = 80
 
 /** The records at the first of some positions, by `partitionText`, as far as the caller may read them. */
 export async function nextRecords(
-  { session, caller }: HttpRequest,
+  request: HttpRequest,
   positions: readonly FetchPosition[]
 ): Promise<ReadonlyMap<string, NextRecord | 'end'>> {
+  const { session, caller } = request
   const found = new Map<string, NextRecord | 'end'>()
   const readable = positions.filter(({ topic }) => caller.may(rights.topic.read, topic))
   await atLeaders(session.cluster, readable.slice(0, partitionsMax), async (leader, led) => {
@@ -20,15 +24,32 @@ export async function nextRecords(
       const records = await recordsAt(leader, position)
       const record = typeof records === 'object' ? firstRecord(records) : records
       if (record === undefined) continue
-      found.set(
-        partitionText(position),
-        record === 'end'
-          ? record
-          : { timestampMs: record.timestamp, key: glimpse(record.key), value: glimpse(record.value) }
-      )
+      found.set(partitionText(position), record === 'end' ? record : await shown(request, record))
     }
   })
   return found
+}
+
+async function shown(request: HttpRequest, record: KafkaRecord): Promise<NextRecord> {
+  const side = async (name: 'key' | 'value') =>
+    glimpse((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
+  return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
+}
+
+/** As JSON, if it names a schema that fits. Rejects when the registry is away or closed to the caller. */
+async function decoded(
+  { node, caller }: HttpRequest,
+  record: KafkaRecord,
+  side: 'key' | 'value'
+): Promise<Buffer | undefined> {
+  const bytes = record[side]
+  const header = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
+  const tag = bytes && readSchemaTag(bytes, header)
+  const schema = tag && (await registryOf(node).schemaOf(caller, tag))
+  const payload = schema && readPayload(schema.source.type, bytes, header)
+  if (!payload) return undefined
+  const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain' })
+  return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 
 /** The beginning of a text, or the size of other bytes. */

@@ -1,8 +1,9 @@
 import { type PartitionLag, positionText } from '@gregor/cli/commands/groups/lag'
 import { expect, test } from '@jest/globals'
-import { readingOrder } from '../../src/groups/lag-seconds.ts'
-import { groupRow, lagTotal } from '../../src/groups/lag-total.ts'
+import { positionsToRead } from '../../src/groups/lag-seconds.ts'
+import { groupRow, lagTotal, lateFirst } from '../../src/groups/lag-total.ts'
 import { readersByTopic } from '../../src/groups/lags.ts'
+import { RecordTimes } from '../../src/groups/record-times.ts'
 
 function behind(topic: string, lag: number | null, lagSeconds: number | null = null): PartitionLag {
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
@@ -24,12 +25,11 @@ test('what is unknown never counts as up to date', () => {
 })
 
 test('each group gets a read before any gets two, and a shared position is read once', () => {
-  const wide = [behind('a', 70), behind('b', 90), behind('c', 80)]
-  expect(readingOrder([wide, [behind('d', 1)], [behind('b', 90)]]).map(positionText)).toEqual([
+  const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
+  expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
     'b-0@10',
     'd-0@99',
-    'c-0@20',
-    'a-0@30'
+    'c-0@20'
   ])
 })
 
@@ -42,4 +42,21 @@ test('the readers of a topic have only their lag in that topic', () => {
     { group: 'search', lag: 7 },
     { group: 'billing', lag: 1, lagSeconds: 1 }
   ])
+})
+
+test('only groups that are late leave their place in the list', () => {
+  const groups = [behind('a', 1, 1), behind('b', 9, 59), behind('c', 1, 60), behind('d', 1, 600)]
+  expect(groups.sort(lateFirst).map(({ topic }) => topic)).toEqual(['d', 'c', 'a', 'b'])
+})
+
+test('a time is remembered until its topic is replaced, and the lack of a record until the log grows', () => {
+  let topicId = 'first'
+  const times = new RecordTimes(() => topicId)
+  const [record, marker] = [behind('a', 5), behind('a', 1)]
+  times.set(record, 1000)
+  times.set(marker, Infinity)
+  expect(times.get(marker)).toBe(Infinity)
+  expect([record, marker].map((lag) => times.get({ ...lag, endOffset: 101 }))).toEqual([1000, undefined])
+  topicId = 'second'
+  expect(times.get(record)).toBeUndefined()
 })

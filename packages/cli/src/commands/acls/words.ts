@@ -13,6 +13,8 @@ export interface ResourceOptions {
   readonly topic?: string
   readonly group?: string
   readonly transactionalId?: string
+  readonly delegationToken?: string
+  readonly userPrincipal?: string
   readonly cluster?: true
 }
 
@@ -22,14 +24,18 @@ export interface NamedResource {
 }
 
 /** Throws when the options name no resource or several. */
-export function resourceOf({ topic, group, transactionalId, cluster }: ResourceOptions): NamedResource {
-  const given: NamedResource[] = []
-  if (topic !== undefined) given.push({ resourceType: AclResourceType.topic, resourceName: topic })
-  if (group !== undefined) given.push({ resourceType: AclResourceType.group, resourceName: group })
-  if (transactionalId !== undefined) {
-    given.push({ resourceType: AclResourceType.transactionalId, resourceName: transactionalId })
-  }
-  if (cluster === true) given.push({ resourceType: AclResourceType.cluster, resourceName: clusterResourceName })
+export function resourceOf(options: ResourceOptions): NamedResource {
+  const names = [
+    [AclResourceType.topic, options.topic],
+    [AclResourceType.group, options.group],
+    [AclResourceType.transactionalId, options.transactionalId],
+    [AclResourceType.delegationToken, options.delegationToken],
+    [AclResourceType.user, options.userPrincipal],
+    [AclResourceType.cluster, options.cluster && clusterResourceName]
+  ] as const
+  const given = names.flatMap(([resourceType, resourceName]) =>
+    resourceName === undefined ? [] : { resourceType, resourceName }
+  )
   const [resource] = given
   if (resource === undefined || given.length > 1) {
     throw usageError('name one resource: --topic, --group, --transactional-id or --cluster')

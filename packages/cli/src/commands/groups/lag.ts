@@ -41,8 +41,7 @@ export type LogEnds = ReadonlyMap<string, Pick<PartitionLag, 'endOffset' | 'stab
 /** Asks each leader twice, however often a partition is named. The ends of a leader that does not answer are null. */
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
   const ends = new Map<string, Pick<PartitionLag, 'endOffset' | 'stableOffset'>>()
-  const distinct = new Map(partitions.map((partition) => [partitionText(partition), partition]))
-  await atLeaders(cluster, [...distinct.values()], async (_, led) => {
+  await atLeaders(cluster, distinct(partitions), async (_, led) => {
     // In this order, a record that arrives in between does not look like an open transaction.
     const latest = await listOffsets(cluster, led, logPlace.latest)
     const stable = await listOffsets(cluster, led, logPlace.latest, { readCommitted: true })
@@ -53,6 +52,10 @@ export async function logEnds(cluster: Cluster, partitions: readonly TopicPartit
   })
   return ends
 }
+
+const distinct = (partitions: readonly TopicPartition[]): TopicPartition[] => [
+  ...new Map(partitions.map((partition) => [partitionText(partition), partition])).values()
+]
 
 const known = (answer: OffsetAnswer | undefined): number | null =>
   answer === undefined || answer.errorCode !== ErrorCode.NONE ? null : answer.offset
@@ -74,17 +77,23 @@ export function withSeconds(lag: PartitionLag, unreadAtMs: number | undefined, n
 
 /**
  * The timestamp of the oldest unread record by `positionText`; infinity where only markers of transactions are unread. Reads one
- * batch for each.
+ * batch for each, until `bytesMax` are read.
  */
 export async function unreadTimes(
   cluster: Cluster,
-  lags: readonly PartitionLag[]
+  lags: readonly PartitionLag[],
+  bytesMax = Infinity
 ): Promise<ReadonlyMap<string, number>> {
   const times = new Map<string, number>()
+  let bytesLeft = bytesMax
   await atLeaders(cluster, lags, async (leader, led) => {
+    const starts = await listOffsets(cluster, distinct(led), logPlace.earliest)
     for (const lag of led) {
-      const records = await recordsAt(leader, { ...lag, offset: lag.committedOffset })
+      if (bytesLeft <= 0) return
+      const offset = Math.max(lag.committedOffset, starts.get(partitionText(lag))?.offset ?? 0)
+      const records = await recordsAt(leader, { ...lag, offset })
       if (records === undefined) continue
+      if (records !== 'end') bytesLeft -= records.bytes.length
       const timestamp = records === 'end' ? Infinity : firstTimestamp(records)
       if (timestamp >= 0) times.set(positionText(lag), timestamp)
     }

@@ -35,9 +35,9 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/** The timestamp of the first of some records; negative when it has none. */
+/** The timestamp of the first of some records to the second, for which few batches need unpacking; negative when it has none. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
-  if (baseTimestamp === maxTimestamp) return maxTimestamp
+  if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp
   return firstRecord(records)?.timestamp ?? maxTimestamp
 }

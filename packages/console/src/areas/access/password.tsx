@@ -16,6 +16,8 @@ import {
   TextField
 } from '../../ui/index.ts'
 
+export const isMe = (name: string): boolean => session.value?.principal === `User:${name}`
+
 export const userCommand = (verb: 'add' | 'remove', name: string): string =>
   commandLine('gregor', 'users', verb, name.startsWith('-') && '--', name)
 
@@ -80,9 +82,7 @@ export function ReplacePassword({ name, onClose }: { readonly name: string; read
       onClose={onClose}
     >
       <p>The old password stops working at once and cannot return. Clients need the new one when they next connect.</p>
-      {session.value?.principal === `User:${name}` && (
-        <Callout tone="warn">This is you. You will have to log in again with the new password.</Callout>
-      )}
+      {isMe(name) && <Callout tone="warn">This is you. You will have to log in again with the new password.</Callout>}
     </ActDialog>
   )
 }

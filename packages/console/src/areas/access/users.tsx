@@ -18,7 +18,7 @@ import {
 } from '../../ui/index.ts'
 import { addAcls, deleteAcls } from './acl-change.tsx'
 import { Losses, useLosses } from './losses.tsx'
-import { givePassword, ReplacePassword, userCommand } from './password.tsx'
+import { givePassword, isMe, ReplacePassword, userCommand } from './password.tsx'
 import { aclCommands } from './rules.ts'
 
 export function Users({ access }: { readonly access: AccessAnswer }) {
@@ -54,7 +54,7 @@ export function Users({ access }: { readonly access: AccessAnswer }) {
             changes
             label={`Delete ${name}`}
             denied={denied}
-            onClick={() => (deleted.value = { name, acls: aclsOf(access, name) })}
+            onClick={() => (deleted.value = { name, acls: isMe(name) ? [] : aclsOf(access, name) })}
           >
             Delete
           </Button>
@@ -97,6 +97,7 @@ function Rights({ access, name }: { readonly access: AccessAnswer; readonly name
 
 interface DeletedUser {
   readonly name: string
+  /** Those that can go with it. Who deletes their own user can do nothing after that. */
   readonly acls: readonly AclRow[]
 }
 

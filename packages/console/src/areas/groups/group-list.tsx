@@ -43,7 +43,7 @@ const columns: readonly Column<GroupRow>[] = [
 export function GroupList() {
   const list = useResource<GroupListAnswer>('groups', { everyMs: 5000 })
   return (
-    <Page title="Groups" summary="Who reads what. The group that is furthest behind comes first.">
+    <Page title="Groups" summary="Who reads what. Groups that are a minute or more behind come first.">
       <Loaded resource={list}>
         {({ groups, missing, isFiltered }) => (
           <>

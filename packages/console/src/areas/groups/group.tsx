@@ -29,7 +29,7 @@ const views = [
   { name: 'partitions', label: 'Partitions', View: Partitions },
   { name: 'members', label: 'Members', View: Members },
   { name: 'history', label: 'History', View: History },
-  { name: 'earlier', label: 'Earlier offsets', View: EarlierOffsets }
+  { name: 'undo', label: 'Undo', View: EarlierOffsets }
 ] as const
 
 export function Group({ params: { group: id } }: PageProps<'group'>) {
