@@ -2,6 +2,7 @@ import { connectivityState, status as Status, type Client, type Metadata, type S
 import type { PeerLimits } from '../limits.ts'
 import type { PeerStream } from '../peer-stream.ts'
 import { DuplexPeerStream } from './duplex-peer-stream.ts'
+import { MessagePipe } from './message-pipe.ts'
 import type { StreamMeter } from './meters.ts'
 import type { PeerMethod } from './methods.ts'
 import { asIs } from './payload.ts'
@@ -40,8 +41,9 @@ export function openStream<RequestInput, Response>(
     call.cancel()
   }
   let timer = setTimeout(giveUp, limits.connectTimeoutMs)
+  const pipe = new MessagePipe(call, limits.messageBytesMax)
   const stream = new DuplexPeerStream<RequestInput, Response>({
-    duplex: call,
+    pipe,
     prepare: method.prepareRequest,
     decode: method.decodeResponse,
     peer,
@@ -58,7 +60,10 @@ export function openStream<RequestInput, Response>(
   // Without a first read grpc-js buffers messages without limit; with it, it stops when its small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
-  call.once('metadata', () => clearTimeout(timer))
+  call.once('metadata', () => {
+    clearTimeout(timer)
+    pipe.established()
+  })
   call.once('status', (status: StatusObject) => {
     clearTimeout(timer)
     clearTimeout(lingering)

@@ -2,20 +2,13 @@ import { invariant } from '@gregor/base'
 import type { PeerLimits } from '../limits.ts'
 import type { PeerStream, StreamEnd } from '../peer-stream.ts'
 import type { PreparedMessage } from '../wire/codec.ts'
+import type { MessagePipe } from './message-pipe.ts'
 import type { StreamMeter } from './meters.ts'
-import { asPayload } from './payload.ts'
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]
 
-/** The part of a grpc-js stream of buffers that is used here. */
-interface ByteStream {
-  write(bytes: Buffer, written: () => void): unknown
-  on(event: 'data', listener: (bytes: Buffer) => void): unknown
-  resume(): unknown
-}
-
 interface Options<Outgoing, Incoming> {
-  readonly duplex: ByteStream
+  readonly pipe: MessagePipe
   readonly prepare: (message: Outgoing) => PreparedMessage
   readonly decode: (bytes: Buffer) => Incoming
   /** Names the peer in messages. */
@@ -36,7 +29,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
   readonly #options: Options<Outgoing, Incoming>
   #handlers: Handlers<Incoming> | undefined
   #end: StreamEnd | undefined
-  /** Bytes that grpc-js has not passed to the connection yet. */
+  /** Bytes that have not gone to the connection yet. */
   #waitingBytes = 0
   #full = false
 
@@ -55,7 +48,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
 
   send(message: Outgoing): boolean {
     if (this.#end !== undefined) return false
-    const { duplex, prepare, limits, meter, peer } = this.#options
+    const { pipe, prepare, limits, meter, peer } = this.#options
     const prepared = prepare(message)
     const bytes = prepared.length
     if (bytes > limits.messageBytesMax) {
@@ -64,7 +57,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     }
     meter.sentBytes.inc(bytes)
     this.#waitingBytes += bytes
-    duplex.write(asPayload(prepared), () => this.#written(bytes))
+    pipe.write(prepared, () => this.#written(bytes))
     if (!this.#full && this.#waitingBytes >= limits.sendWindowBytes) {
       this.#full = true
       meter.windowFull.inc()
@@ -90,7 +83,10 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     invariant(this.#handlers === undefined, 'a stream has two listeners', { peer: this.#options.peer })
     this.#handlers = handlers
     if (this.#end !== undefined) return this.#report(this.#end)
-    this.#options.duplex.on('data', (bytes: Buffer) => this.#receive(bytes))
+    this.#options.pipe.read({
+      onMessage: (bytes) => this.#receive(bytes),
+      onUnreadable: (what) => this.#break(`${this.#options.peer} sent ${what}`)
+    })
   }
 
   #receive(bytes: Buffer): void {
@@ -120,8 +116,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     if (this.#end !== undefined) return
     this.#end = end
     this.#options.meter.ended(end.kind)
-    // Further messages are dropped, but have to be read for the stream to close.
-    this.#options.duplex.resume()
+    this.#options.pipe.discard()
     if (this.#handlers !== undefined) this.#report(end)
   }
 

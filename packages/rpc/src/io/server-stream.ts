@@ -2,6 +2,7 @@ import type { ServerDuplexStream, ServiceError } from '@grpc/grpc-js'
 import { Metadata, status as Status } from '@grpc/grpc-js'
 import type { PeerLimits } from '../limits.ts'
 import { DuplexPeerStream } from './duplex-peer-stream.ts'
+import { MessagePipe } from './message-pipe.ts'
 import type { StreamMeter } from './meters.ts'
 import type { PeerMethod } from './methods.ts'
 
@@ -23,8 +24,9 @@ export function acceptStream<Request, ResponseInput>({
   limits,
   meter
 }: Options<Request, ResponseInput>): DuplexPeerStream<ResponseInput, Request> {
+  const pipe = new MessagePipe(call, limits.messageBytesMax)
   const stream = new DuplexPeerStream<ResponseInput, Request>({
-    duplex: call,
+    pipe,
     prepare: method.prepareResponse,
     decode: method.decodeRequest,
     peer,
@@ -34,6 +36,7 @@ export function acceptStream<Request, ResponseInput>({
     breakDuplex: (message) => endWith(call, Status.INTERNAL, message)
   })
   call.sendMetadata(new Metadata())
+  pipe.established()
   // Node also ends the readable side of a lost connection, and reports the loss only afterwards: check again after that.
   const endInPeace = (): void => {
     if (stream.ended) return

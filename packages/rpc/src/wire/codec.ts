@@ -15,7 +15,7 @@ export interface Codec<Message, Input> {
 /** A message whose size is known and which is written later: it must not change until then. */
 export interface PreparedMessage {
   readonly length: number
-  readonly writeTo: (target: Buffer, offset: number) => void
+  readonly write: (writer: WireWriter) => void
 }
 
 interface CodecParts<Message, Input> {
@@ -27,19 +27,19 @@ interface CodecParts<Message, Input> {
 export function codec<Message, Input>({ size, write, read }: CodecParts<Message, Input>): Codec<Message, Input> {
   const prepare = (message: Input): PreparedMessage => {
     const length = size(message)
-    const writeTo = (target: Buffer, offset: number): void => {
-      const writer = new WireWriter(target, offset)
+    const writeTo = (writer: WireWriter): void => {
+      const offset = writer.position
       write(message, writer)
       invariant(writer.position === offset + length, 'a message was changed after it was sent', { length })
     }
-    return { length, writeTo }
+    return { length, write: writeTo }
   }
   return {
     prepare,
     encode: (message) => {
-      const { length, writeTo } = prepare(message)
-      const buffer = Buffer.allocUnsafe(length)
-      writeTo(buffer, 0)
+      const prepared = prepare(message)
+      const buffer = Buffer.allocUnsafe(prepared.length)
+      prepared.write(new WireWriter(buffer))
       return buffer
     },
     decode: (bytes) => read(createReader(bytes), bytes.length)

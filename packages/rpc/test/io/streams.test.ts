@@ -1,4 +1,5 @@
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
+import { StreamDecoder } from '@grpc/grpc-js/build/src/stream-decoder.js'
 import type { FollowerMessage, LeaderMessageInput, PeerIdentity, PeerStream } from '../../src/index.ts'
 import { cleanUp, collect, connectTo, deferred, startNode } from '../support/nodes.ts'
 
@@ -35,6 +36,37 @@ describe('a stream between two nodes', () => {
     const batches = (await atFollower.arrived(1000)).map((message) => message.push[0]!.records!.toString())
     expect(epochs).toEqual(Array.from({ length: 1000 }, (_, index) => index + 1))
     expect(batches).toEqual(Array.from({ length: 1000 }, (_, index) => `batch ${index + 1}`))
+  })
+
+  test('does not pass its messages through grpc-js, on either side', async () => {
+    const decode = jest.spyOn(StreamDecoder.prototype, 'write')
+    const { follower, leader } = await followStream()
+    follower.send({ brokerEpoch: 1 })
+    leader.send(push(1, Buffer.alloc(100_000)))
+    await Promise.all([collect(leader).arrived(1), collect(follower).arrived(1)])
+    expect(decode).not.toHaveBeenCalled()
+    decode.mockRestore()
+  })
+
+  test('keeps the order of messages that are sent while it is being established', async () => {
+    const accepted = deferred<LeaderEnd>()
+    const { port } = await startNode({ nodeId: 1, handlers: { follow: (stream) => accepted.resolve(stream) } })
+    const follower = connectTo({ from: 2, to: 1, port }).follow()
+    const epochs = Array.from({ length: 300 }, (_, index) => index + 1)
+    for (const brokerEpoch of epochs.slice(0, 100)) follower.send({ brokerEpoch })
+    const atLeader = collect(await accepted.promise)
+    await atLeader.arrived(10)
+    for (const brokerEpoch of epochs.slice(100, 200)) follower.send({ brokerEpoch })
+    await atLeader.arrived(200)
+    for (const brokerEpoch of epochs.slice(200)) follower.send({ brokerEpoch })
+    expect((await atLeader.arrived(300)).map(({ brokerEpoch }) => brokerEpoch)).toEqual(epochs)
+  })
+
+  test('breaks when the peer has a higher limit and uses it', async () => {
+    const follow = (stream: LeaderEnd) => void stream.send(push(1, Buffer.alloc(2000)))
+    const { port } = await startNode({ nodeId: 1, handlers: { follow } })
+    const follower = connectTo({ from: 2, to: 1, port, limits: { messageBytesMax: 1000 } }).follow()
+    expect(await collect(follower).ended).toMatchObject({ kind: 'broken', message: expect.stringContaining('limit of 1000') })
   })
 
   test('carries 8 MiB of records in one message, unchanged', async () => {

@@ -1,0 +1,109 @@
+// gRPC's framing of messages ("Length-Prefixed-Message" in its protocol over HTTP/2): a byte that says whether the message is
+// compressed, its length in four bytes, and the message.
+import type { PreparedMessage } from './codec.ts'
+import { WireWriter } from './wire-writer.ts'
+
+const PREFIX_BYTES = 5
+/** Smaller fields are cheaper to copy than to write as chunks of their own. */
+const VIEW_BYTES_MIN = 4096
+/** Holds any message of replication. Only the pages that are written to take memory. */
+const SCRATCH_BYTES = 2 * 1024 * 1024
+let scratch: Buffer | undefined
+
+/** A message with its prefix, as chunks to be written in order. Large `bytes` fields are among them as they are, without a copy. */
+export function frameMessage({ length, write }: PreparedMessage): Uint8Array[] {
+  const bytes = PREFIX_BYTES + length
+  if (length < VIEW_BYTES_MIN || bytes > SCRATCH_BYTES) {
+    const frame = withPrefix(Buffer.allocUnsafe(bytes), length)
+    write(new WireWriter(frame, PREFIX_BYTES))
+    return [frame]
+  }
+  scratch ??= Buffer.allocUnsafeSlow(SCRATCH_BYTES)
+  const writer = new ChunkWriter(withPrefix(scratch, length))
+  write(writer)
+  return writer.end()
+}
+
+function withPrefix(frame: Buffer, length: number): Buffer {
+  frame[0] = 0
+  frame.writeUInt32BE(length, 1)
+  return frame
+}
+
+/** Leaves large `bytes` fields where they are, and copies what lies between them out of its buffer. */
+class ChunkWriter extends WireWriter {
+  readonly #buffer: Buffer
+  readonly #chunks: Uint8Array[] = []
+  #copiedBytes = 0
+  #viewBytes = 0
+
+  constructor(buffer: Buffer) {
+    super(buffer, PREFIX_BYTES)
+    this.#buffer = buffer
+  }
+
+  override get position(): number {
+    return super.position + this.#viewBytes
+  }
+
+  override bytes(value: Uint8Array): this {
+    if (value.length < VIEW_BYTES_MIN) return super.bytes(value)
+    this.uint32(value.length).#endChunk()
+    this.#chunks.push(value)
+    this.#viewBytes += value.length
+    return this
+  }
+
+  end(): Uint8Array[] {
+    if (super.position > this.#copiedBytes) this.#endChunk()
+    return this.#chunks
+  }
+
+  #endChunk(): void {
+    this.#chunks.push(Buffer.from(this.#buffer.subarray(this.#copiedBytes, super.position)))
+    this.#copiedBytes = super.position
+  }
+}
+
+/** Splits the bytes of a stream into messages. One that lies within a chunk is a view on it; others are copied once. */
+export class MessageSplitter {
+  readonly #messageBytesMax: number
+  #pieces: Buffer[] = []
+  #isInPrefix = true
+  /** What the prefix, or the message, still lacks. */
+  #missingBytes = PREFIX_BYTES
+
+  constructor(messageBytesMax: number) {
+    this.#messageBytesMax = messageBytesMax
+  }
+
+  /** Passes on the messages that `chunk` completes. Returns what is wrong with the stream, if it cannot be read any further. */
+  push(chunk: Buffer, onMessage: (message: Buffer) => void): string | undefined {
+    let at = 0
+    while (chunk.length - at >= this.#missingBytes) {
+      const whole = this.#completedBy(chunk.subarray(at, at + this.#missingBytes))
+      at += this.#missingBytes
+      this.#isInPrefix = !this.#isInPrefix
+      if (this.#isInPrefix) {
+        this.#missingBytes = PREFIX_BYTES
+        onMessage(whole)
+        continue
+      }
+      const length = whole.readUInt32BE(1)
+      if (whole[0] !== 0) return 'a compressed message'
+      if (length > this.#messageBytesMax)
+        return `a message of ${length} bytes, over the limit of ${this.#messageBytesMax}`
+      this.#missingBytes = length
+    }
+    if (at < chunk.length) this.#pieces.push(at === 0 ? chunk : chunk.subarray(at))
+    this.#missingBytes -= chunk.length - at
+    return undefined
+  }
+
+  #completedBy(last: Buffer): Buffer {
+    if (this.#pieces.length === 0) return last
+    const whole = Buffer.concat([...this.#pieces, last])
+    this.#pieces = []
+    return whole
+  }
+}
