@@ -1,5 +1,11 @@
 import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 
+/** The polynomial. Bits are in reflected order: the highest one stands for x^0. */
+const POLYNOMIAL = 0x82f6_3b78
+
+/** Fewer bytes, such as a header or a lone small record, take less time than a call of native code. */
+const NATIVE_BYTES_MIN = 192
+
 /**
  * CRC-32C (Castagnoli), the checksum of record batches and of Kafka's other files, as an unsigned integer. `before` is that of
  * the bytes before these.
@@ -8,10 +14,19 @@ export function crc32c(bytes: Uint8Array, before = 0): number {
   return nativeCrc32c(bytes, before)
 }
 
-/** The polynomial. Bits are in reflected order: the highest one stands for x^0. */
-const POLYNOMIAL = 0x82f6_3b78
+/** The same of the bytes from `start` to `end`. */
+export function crc32cOfRange(bytes: Uint8Array, start: number, end: number, before = 0): number {
+  if (end - start >= NATIVE_BYTES_MIN) return nativeCrc32c(bytes.subarray(start, end), before)
+  let crc = ~before
+  for (let at = start; at < end; at++) crc = REMAINDERS[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
+  return ~crc >>> 0
+}
+
 const ONE = 0x8000_0000
 const X = 0x4000_0000
+
+/** Each byte times x^8, modulo the polynomial. */
+const REMAINDERS = Int32Array.from({ length: 256 }, (_, byte) => multiply(ONE >>> 8, byte))
 
 /** x^(2^n) modulo the polynomial, for each n. The powers of x repeat after 2^31 - 1, so 31 of them are enough. */
 const POWERS = [X]
@@ -33,10 +48,11 @@ export function combineCrc32c(first: number, second: number, secondBytes: number
 /** The product of two polynomials modulo the third. */
 function multiply(left: number, right: number): number {
   let product = 0
-  let shifted = right
-  for (let rest = left; rest !== 0; rest <<= 1) {
-    if (rest < 0 || rest >= ONE) product ^= shifted
-    shifted = (shifted & 1) === 1 ? (shifted >>> 1) ^ POLYNOMIAL : shifted >>> 1
+  let shifted = right | 0
+  // Masks in place of branches, half of which a processor would guess wrong.
+  for (let rest = left | 0; rest !== 0; rest <<= 1) {
+    product ^= shifted & (rest >> 31)
+    shifted = (shifted >>> 1) ^ (POLYNOMIAL & -(shifted & 1))
   }
   return product >>> 0
 }

@@ -1,5 +1,5 @@
 import { TopicId, uuidFromBytes } from '@gregor/base'
-import { crc32c, crcOfBatches, writeInt64 } from '@gregor/protocol'
+import { crc32c, crc32cOfRange, crcOfBatches, writeInt64 } from '@gregor/protocol'
 
 /*
  * A block of a journal, big-endian: what one group commit made durable.
@@ -19,7 +19,9 @@ export const BLOCK_HEADER_BYTES = 24
 /** A table is never larger: each log has an entry or two of some hundred bytes. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024
 const TOPIC_ID_BYTES = 16
-const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + 8 + 4 + 4 + 4
+/** Segment, position, length and checksum. */
+const PLACE_BYTES = 8 + 4 + 4 + 4
+const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + PLACE_BYTES
 const KINDS = { data: 1, void: 2 } as const
 
 /** Bytes of a log, from `position` on, in the file of the segment that begins at `segmentBase`. */
@@ -59,7 +61,8 @@ export interface ReadBlock {
 export function encodeBlock(sequence: number, entries: readonly JournalEntry[]): Uint8Array[] {
   let tableBytes = 0
   for (const { name } of entries) tableBytes += ENTRY_BYTES + Buffer.byteLength(name)
-  const head = Buffer.alloc(BLOCK_HEADER_BYTES + tableBytes)
+  // From Node's pool: memory of its own would cost more than all the rest of a small block.
+  const head = Buffer.allocUnsafe(BLOCK_HEADER_BYTES + tableBytes)
   const chunks: Uint8Array[] = [head]
   let at = BLOCK_HEADER_BYTES
   let payloadBytes = 0
@@ -82,14 +85,14 @@ export function encodeBlock(sequence: number, entries: readonly JournalEntry[]):
       head.writeUInt32BE(length, at + 12)
       head.writeUInt32BE(crc, at + 16)
       payloadBytes += length
-    }
-    at += ENTRY_BYTES - 2 - TOPIC_ID_BYTES
+    } else head.fill(0, at, at + PLACE_BYTES)
+    at += PLACE_BYTES
   }
   head.writeUInt32BE(MAGIC, 0)
   writeInt64(head, 8, sequence)
   head.writeUInt32BE(tableBytes, 16)
   head.writeUInt32BE(payloadBytes, 20)
-  head.writeUInt32BE(crc32c(head.subarray(8)), 4)
+  head.writeUInt32BE(crc32cOfRange(head, 8, head.length), 4)
   return chunks
 }
 

@@ -1,4 +1,4 @@
-import { combineCrc32c, crc32c } from '../crc32c.ts'
+import { combineCrc32c, crc32cOfRange } from '../crc32c.ts'
 import { readInt64, writeInt64 } from '../wire/int64.ts'
 import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './layout.ts'
 
@@ -83,7 +83,7 @@ export function* batchesOf(records: Buffer): Generator<BatchHeader> {
 
 /** CRC32C of what the CRC of the batch must cover. */
 export function computeCrc(buffer: Buffer, at = 0): number {
-  return crc32c(buffer.subarray(at + BATCH.ATTRIBUTES, at + batchBytesOf(buffer, at)))
+  return crc32cOfRange(buffer, at + BATCH.ATTRIBUTES, at + batchBytesOf(buffer, at))
 }
 
 export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffer, at) === crcOf(buffer, at)
@@ -103,12 +103,12 @@ export function crcOfBatches(batches: Buffer, before = 0): number {
     const end = at + batchBytesOf(batches, at)
     if (end - at >= DERIVED_BYTES_MIN) {
       const attributesAt = at + BATCH.ATTRIBUTES
-      crc = combineCrc32c(crc32c(batches.subarray(covered, attributesAt), crc), crcOf(batches, at), end - attributesAt)
+      crc = combineCrc32c(crc32cOfRange(batches, covered, attributesAt, crc), crcOf(batches, at), end - attributesAt)
       covered = end
     }
     at = end
   }
-  return covered === batches.length ? crc : crc32c(batches.subarray(covered), crc)
+  return crc32cOfRange(batches, covered, batches.length, crc)
 }
 
 /** Sets the base offset; the CRC does not cover it. */

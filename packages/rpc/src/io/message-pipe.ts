@@ -3,6 +3,13 @@ import type { PreparedMessage } from '../wire/codec.ts'
 import { frameMessage, MessageSplitter } from '../wire/message-frames.ts'
 import { asPayload } from './payload.ts'
 
+/** The part of a grpc-js stream of buffers that is used here. */
+interface Call {
+  write(bytes: Buffer, written: () => void): unknown
+  on(event: 'data', listener: (bytes: Buffer) => void): unknown
+  resume(): unknown
+}
+
 interface Reader {
   readonly onMessage: (bytes: Buffer) => void
   /** The peer sent this, after which nothing can be read. */
@@ -16,7 +23,7 @@ interface Reader {
  * once the call is established, its messages use its HTTP/2 stream directly. The bytes on the wire are the same (ADR 0020).
  */
 export class MessagePipe {
-  readonly #call: Duplex
+  readonly #call: Call
   readonly #splitter: MessageSplitter
   #direct: Duplex | undefined
   /** Messages that are still inside grpc-js. Later ones must not overtake them. */
@@ -24,7 +31,7 @@ export class MessagePipe {
   #reader: Reader | undefined
   #discards = false
 
-  constructor(call: Duplex, messageBytesMax: number) {
+  constructor(call: Call, messageBytesMax: number) {
     this.#call = call
     this.#splitter = new MessageSplitter(messageBytesMax)
   }
