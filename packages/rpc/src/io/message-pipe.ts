@@ -20,7 +20,7 @@ interface Reader {
  * Carries the messages of a streaming call of grpc-js, which opens, watches and ends the call.
  *
  * grpc-js copies each message on both sides, and passes it through promises for filters and interceptors that are not used here. So
- * once the call is established, its messages use its HTTP/2 stream directly. The bytes on the wire are the same (ADR 0020).
+ * once the call is established, its messages use its HTTP/2 stream directly. The bytes on the wire are the same (ADR 0017).
  */
 export class MessagePipe {
   readonly #call: Call

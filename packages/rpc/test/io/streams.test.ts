@@ -66,7 +66,10 @@ describe('a stream between two nodes', () => {
     const follow = (stream: LeaderEnd) => void stream.send(push(1, Buffer.alloc(2000)))
     const { port } = await startNode({ nodeId: 1, handlers: { follow } })
     const follower = connectTo({ from: 2, to: 1, port, limits: { messageBytesMax: 1000 } }).follow()
-    expect(await collect(follower).ended).toMatchObject({ kind: 'broken', message: expect.stringContaining('limit of 1000') })
+    expect(await collect(follower).ended).toMatchObject({
+      kind: 'broken',
+      message: expect.stringContaining('limit of 1000')
+    })
   })
 
   test('carries 8 MiB of records in one message, unchanged', async () => {
