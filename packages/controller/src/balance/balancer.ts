@@ -19,7 +19,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { alterPartitionReassignments } from '../core/admin/alter-partition-reassignments.ts'
 import { electLeaders } from '../core/admin/elect-leaders.ts'
 import { balanceCluster } from '../core/balance/balance-cluster.ts'
-import { nextMoves } from '../core/balance/next-moves.ts'
+import { nextMoves, stillApplies } from '../core/balance/next-moves.ts'
 import { balanceObstacle, lostMoves, movesHindrance } from '../core/balance/obstacles.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
 import type { ActiveController } from '../node/active-controller.ts'
@@ -47,7 +47,7 @@ const movesPerPlan = 100
 /** Each change makes clients look for the new leader. */
 const leadersPerPlan = 5
 /** A plan for many partitions is made in turns of this length. */
-const turnMs = 5
+const turnMs = 3
 
 /** Carries out what the planner proposes, as long as this node is the active controller. */
 export class Balancer {
@@ -97,8 +97,8 @@ export class Balancer {
     const moves = await this.#inTurns(planMoves(cluster, { movesMax: movesPerPlan }))
     const notes = moves.length > 0 ? [] : (await this.#inTurns(unevenSites(cluster))).map(explainUnevenSite)
     const stuck = await this.#stuck(cluster, moves)
+    const reason = await this.#obstacle()
     const moving = this.#ledger.running.length
-    const reason = this.#obstacle()
     const state = !this.#isEnabled ? 'off' : moving > 0 ? 'moving' : moves.length === 0 ? 'balanced' : 'waiting'
     return { state, reason, moving, moves: moves.map(describe), notes, stuck }
   }
@@ -138,10 +138,10 @@ export class Balancer {
     return this.#values['gregor.balance.enable']
   }
 
-  #obstacle(): string | undefined {
+  async #obstacle(): Promise<string | undefined> {
     const { active, clock } = this.#options
     if (this.#ledger.hasForeign(this.#image)) return 'partitions move that someone else has told to'
-    return balanceObstacle(active.core.state, clock.monotonicMs())
+    return this.#inTurns(balanceObstacle(active.core.state, clock.monotonicMs()))
   }
 
   #roundAfter(delayMs: number): void {
@@ -174,8 +174,8 @@ export class Balancer {
     await this.#hearBrokers(reportAgeMaxMs)
     this.#isStale = false
     await this.#giveUp()
+    const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
-    const mayBalance = this.#isEnabled && this.#obstacle() === undefined
     const isLeaving = new Set([...cluster.brokers].filter(({ state }) => state === 'leaving').map(({ id }) => id))
     if ((!mayBalance && isLeaving.size === 0) || movesHindrance(this.#options.active.core.state) !== undefined) {
       // What is in the way may go without a change of the metadata.
@@ -228,9 +228,7 @@ export class Balancer {
     const image = this.#image
     const leaderOf = ({ partition: { topicId, partition } }: Move): BrokerId =>
       image.partition(topicId, partition)!.leader
-    const waiting = this.#waiting.filter(
-      ({ partition }) => image.partition(partition.topicId, partition.partition) !== undefined
-    )
+    const waiting = this.#waiting.filter((move) => stillApplies(image, move))
     const now = nextMoves(waiting, this.#ledger.running, leaderOf)
     this.#waiting = waiting.filter((move) => !now.includes(move))
     for (const move of now) {
@@ -240,7 +238,8 @@ export class Balancer {
     await this.#reassign(now)
   }
 
-  async #changeLeaders(changes: readonly LeaderChange[]): Promise<void> {
+  async #changeLeaders(planned: readonly LeaderChange[]): Promise<void> {
+    const changes = planned.filter((change) => stillApplies(this.#image, change))
     if (changes.length === 0) return
     for (const { partition, from, to } of changes) this.#ledger.begin(keyOf(partition), { from, to, bytes: 0 })
     await this.#reassign(changes)

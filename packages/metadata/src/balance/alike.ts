@@ -27,6 +27,11 @@ export class Alike {
     this.#partitions = partitions
   }
 
+  /** Whether `firstFor` has to search from the beginning. */
+  isNewTo(to: BrokerLoad): boolean {
+    return !this.#found.has(to)
+  }
+
   firstFor(to: BrokerLoad, load: ClusterLoad, plan: Plan): BalancePartition | undefined {
     const found = this.#found.get(to)
     if (found !== undefined) {

@@ -1,18 +1,12 @@
 import type { BrokerId } from '@gregor/base'
 import { type Amounts, BrokerLoad, resources, type Size } from './broker-load.ts'
 import type { BalanceBroker, BalanceCluster, BalancePartition } from './cluster.ts'
-import type { InSlices } from './in-slices.ts'
+import { forEachInSlices, type InSlices } from './in-slices.ts'
 import { closeness, type Site, Sites } from './site.ts'
-
-const partitionsPerSlice = 256
 
 export function* clusterLoad(cluster: BalanceCluster): InSlices<ClusterLoad> {
   const load = new ClusterLoad(cluster.brokers)
-  let counted = 0
-  for (const partition of cluster.partitions) {
-    load.count(partition)
-    if (++counted % partitionsPerSlice === 0) yield
-  }
+  yield* forEachInSlices(cluster.partitions, (partition) => load.count(partition))
   load.share()
   return load
 }

@@ -1,6 +1,7 @@
 import type { BrokerLoad } from './broker-load.ts'
+import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
-import { type InSlices, sortInSlices } from './in-slices.ts'
+import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
 import { biggestFirst, equalPlaceFor } from './places.ts'
 import type { Plan } from './plan.ts'
 
@@ -13,7 +14,10 @@ export function* relieveDisks(load: ClusterLoad, plan: Plan): InSlices<void> {
 }
 
 function* relieve(load: ClusterLoad, plan: Plan, from: BrokerLoad): InSlices<void> {
-  const movable = from.partitions.filter(({ pinned, bytes }) => pinned === undefined && bytes > 0)
+  const movable: BalancePartition[] = []
+  yield* forEachInSlices(from.partitions, (partition) => {
+    if (partition.pinned === undefined && partition.bytes > 0) movable.push(partition)
+  })
   const sorted = yield* sortInSlices(movable, biggestFirst)
   // First what takes away no more than it must, then the smallest that takes away the rest.
   for (const [partitions, bytesMax] of [

@@ -11,7 +11,16 @@ export function finish<Result>(work: InSlices<Result>): Result {
   }
 }
 
+const itemsPerSlice = 256
 const runLength = 512
+
+export function* forEachInSlices<Item>(items: Iterable<Item>, visit: (item: Item) => void): InSlices<void> {
+  let visited = 0
+  for (const item of items) {
+    visit(item)
+    if (++visited % itemsPerSlice === 0) yield
+  }
+}
 
 /** Merge sort. */
 export function* sortInSlices<Item>(

@@ -1,9 +1,7 @@
 import type { BrokerLoad, Size } from './broker-load.ts'
 import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.ts'
 import { ClusterLoad } from './cluster-load.ts'
-import type { InSlices } from './in-slices.ts'
-
-const partitionsPerSlice = 256
+import { forEachInSlices, type InSlices } from './in-slices.ts'
 
 /** What brokers lead, if all preferred leaders lead, and the changes so far, which count as done. */
 export class LeaderPlan {
@@ -28,15 +26,13 @@ export class LeaderPlan {
   }
 
   *count(partitions: Iterable<BalancePartition>): InSlices<void> {
-    let counted = 0
-    for (const partition of partitions) {
-      if (++counted % partitionsPerSlice === 0) yield
+    yield* forEachInSlices(partitions, (partition) => {
       const [first] = partition.replicas
-      if (first === undefined) continue
+      if (first === undefined) return
       const leader = this.load.broker(first)
       leader.count(leadership(partition))
       leader.partitions.push(partition)
-    }
+    })
     this.load.share()
   }
 

@@ -1,7 +1,7 @@
 import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
-import { type InSlices, sortInSlices } from './in-slices.ts'
+import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
 import { biggestFirst, placeFor } from './places.ts'
 import type { Plan } from './plan.ts'
 
@@ -12,10 +12,13 @@ interface Replica {
 
 /** Brokers that leave lose everything, biggest first. What has no place stays. */
 export function* emptyLeaving(load: ClusterLoad, plan: Plan): InSlices<void> {
-  const leaving = load.brokers.filter(({ state }) => state === 'leaving')
-  const replicas = leaving.flatMap((from) =>
-    from.partitions.filter(({ pinned }) => pinned !== 'moving').map((partition) => ({ partition, from }))
-  )
+  const replicas: Replica[] = []
+  for (const from of load.brokers) {
+    if (from.state !== 'leaving') continue
+    yield* forEachInSlices(from.partitions, (partition) => {
+      if (partition.pinned !== 'moving') replicas.push({ partition, from })
+    })
+  }
   for (const { partition, from } of yield* sortInSlices(replicas, inOrder)) {
     if (plan.full) return
     yield

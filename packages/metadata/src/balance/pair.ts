@@ -47,8 +47,9 @@ export class Pair {
 
   *search(groups: readonly Alike[], load: ClusterLoad, plan: Plan): InSlices<void> {
     const { from, to } = this
+    yield
     for (const group of groups) {
-      yield
+      if (group.isNewTo(to)) yield
       const partition = group.firstFor(to, load, plan)
       if (partition === undefined || !fits(partition, to)) continue
       const candidate = { partition, from, to, value: valueOf(load, partition, from, to) }

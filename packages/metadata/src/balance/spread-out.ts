@@ -8,6 +8,7 @@ import { sharesFewerRacks } from './site.ts'
 
 /** Where a rack or a host has several replicas of a partition, one of them moves to another with fewer, if there is a place. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
+  if (plan.full) return
   const movable: BalancePartition[] = []
   for (const partition of load.crowded) {
     if (partition.pinned === undefined && betterPlace(load, partition) !== undefined) movable.push(partition)

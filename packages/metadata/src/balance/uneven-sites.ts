@@ -1,8 +1,7 @@
 import { type BrokerId, groupBy } from '@gregor/base'
 import type { BalanceBroker, BalanceCluster } from './cluster.ts'
-import type { InSlices } from './in-slices.ts'
+import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-const partitionsPerSlice = 4096
 /** As for brokers: less is not worth a word. */
 const toleranceMax = 0.1
 
@@ -27,14 +26,12 @@ interface Site extends Pick<UnevenSite, 'rack' | 'host' | 'brokers'> {
 
 export function* unevenSites(cluster: BalanceCluster): InSlices<UnevenSite[]> {
   const sites = sitesOf(cluster)
-  let [replicas, counted] = [0, 0]
+  let replicas = 0
   const partitionsByReplicas = new Map<number, number>()
-  for (const partition of cluster.partitions) {
-    if (++counted % partitionsPerSlice === 0) yield
-    const { length } = partition.replicas
+  yield* forEachInSlices(cluster.partitions, ({ replicas: { length } }) => {
     replicas += length
     partitionsByReplicas.set(length, (partitionsByReplicas.get(length) ?? 0) + 1)
-  }
+  })
   for (const [length, partitions] of partitionsByReplicas) {
     spread(sites, length, (site, least, most) => {
       site.least += partitions * least

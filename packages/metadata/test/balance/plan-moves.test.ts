@@ -111,11 +111,16 @@ describe('planMoves', () => {
     )
   })
 
-  const sizes = fc.record({ brokers: fc.integer({ min: 6, max: 14 }), racks: fc.constantFrom(0, 3), seed: fc.nat() })
+  // Large clusters take long, so they are drawn less often.
+  const sizesFrom = (min: number) => {
+    const few = { weight: 9, arbitrary: fc.integer({ min, max: 14 }) }
+    const many = { weight: 1, arbitrary: fc.integer({ min: 15, max: 100 }) }
+    return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
+  }
 
   test('to empty a broker moves little more than what it has', () => {
     fc.assert(
-      fc.property(sizes, (size) => {
+      fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))
         const leaver = cluster.brokers[0]!.id
         const had = cluster.partitions.filter(({ replicas }) => replicas.includes(leaver))
@@ -130,7 +135,7 @@ describe('planMoves', () => {
 
   test('a new broker gets its share, and little more moves', () => {
     fc.assert(
-      fc.property(sizes, (size) => {
+      fc.property(sizesFrom(3), (size) => {
         const { cluster } = settle(evenCluster(size))
         const added = broker(1000, size.racks === 0 ? undefined : 'rack 0', { diskBytes: 1e12, usedBytes: 0 })
         const { cluster: after, moves } = settle({ ...cluster, brokers: [...cluster.brokers, added] })
@@ -138,7 +143,8 @@ describe('planMoves', () => {
         const share = (3 * bytes(cluster.partitions)) / (cluster.brokers.length + 1)
         const got = bytes(after.partitions.filter(({ replicas }) => replicas.includes(added.id)))
         // Where each partition needs all racks, the new broker shares the work of its own rack only.
-        expect(got).toBeGreaterThan((size.racks === 0 ? 0.85 : 0.6) * share)
+        const shareOfRack = bytes(cluster.partitions) / after.brokers.filter(({ rack }) => rack === added.rack).length
+        expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)
       }),
       fewRuns
@@ -147,12 +153,15 @@ describe('planMoves', () => {
 
   test('rates that change a little move next to nothing', () => {
     fc.assert(
-      fc.property(sizes, (size) => {
-        const { cluster } = settle(evenCluster(size))
-        const random = randomFrom(size.seed)
-        const partitions = cluster.partitions.map((one) => ({ ...one, rate: one.rate * (0.8 + 0.4 * random()) }))
-        expect(settle({ ...cluster, partitions }).moves.length).toBeLessThan(partitions.length / 50)
-      }),
+      fc.property(
+        fc.record({ brokers: fc.integer({ min: 6, max: 14 }), racks: fc.constantFrom(0, 3), seed: fc.nat() }),
+        (size) => {
+          const { cluster } = settle(evenCluster(size))
+          const random = randomFrom(size.seed)
+          const partitions = cluster.partitions.map((one) => ({ ...one, rate: one.rate * (0.8 + 0.4 * random()) }))
+          expect(settle({ ...cluster, partitions }).moves.length).toBeLessThan(partitions.length / 50)
+        }
+      ),
       fewRuns
     )
   })

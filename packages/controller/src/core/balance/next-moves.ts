@@ -1,5 +1,5 @@
 import type { BrokerId } from '@gregor/base'
-import type { Move } from '@gregor/metadata'
+import type { MetadataImage, Move } from '@gregor/metadata'
 
 /** A copy under way: from the leader to the new replica. */
 export interface Copy {
@@ -29,6 +29,16 @@ export function nextMoves(
     copies.push(copy)
     return true
   })
+}
+
+/** A plan takes many turns of the event loop. Meanwhile someone may have moved or deleted a partition, and that must stand. */
+export function stillApplies(
+  image: Pick<MetadataImage, 'partition' | 'reassignment'>,
+  { partition: { topicId, partition, replicas } }: Pick<Move, 'partition'>
+): boolean {
+  if (image.reassignment(topicId, partition) !== undefined) return false
+  const now = image.partition(topicId, partition)?.replicas
+  return now?.length === replicas.length && now.every((id) => replicas.includes(id))
 }
 
 function hasRoom(copies: readonly Copy[], { bytes }: Copy): boolean {

@@ -1,5 +1,5 @@
 import type { BrokerId } from '@gregor/base'
-import { addingReplicas, gregorVersion, type PartitionImage } from '@gregor/metadata'
+import { addingReplicas, gregorVersion, type InSlices, type PartitionImage } from '@gregor/metadata'
 import { isDraining } from '../draining.ts'
 import { raiseFeature } from '../feature-levels.ts'
 import { movesLevel } from '../move-partition.ts'
@@ -9,11 +9,13 @@ import { minIsrOf, topicRules } from '../topic-rules.ts'
 /** After a broker has started, its caches are cold and its followers catch up. */
 const quietMs = 60_000
 
+const partitionsPerSlice = 256
+
 /** The topic in which Cruise Control collects its metrics: it balances the cluster then. */
 const cruiseControlTopic = '__CruiseControlMetrics'
 
 /** Why nothing is moved for the sake of balance now, in words; undefined = nothing is in the way. */
-export function balanceObstacle(state: ControllerState, nowMs: number): string | undefined {
+export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
   const { image } = state
   const hindrance = movesHindrance(state)
   if (hindrance !== undefined) return hindrance
@@ -24,15 +26,17 @@ export function balanceObstacle(state: ControllerState, nowMs: number): string |
     const openedMs = state.sessions.get(id)?.openedMs ?? nowMs
     if (nowMs - openedMs < quietMs) return `broker ${id} has started less than a minute ago, or the controller has`
   }
-  const short = underMinIsr(state)
+  const short = yield* underMinIsr(state)
   return short === undefined ? undefined : `${short} has too few replicas in sync`
 }
 
-function underMinIsr({ image, config }: ControllerState): string | undefined {
+function* underMinIsr({ image, config }: ControllerState): InSlices<string | undefined> {
   const rules = topicRules(image, config)
+  let looked = 0
   for (const { name, partitions } of image.topics.values()) {
     const topic = rules(name)
     for (const partition of partitions) {
+      if (++looked % partitionsPerSlice === 0) yield
       if (partition.isr.length < minIsrOf(image, partition, topic)) return `${name}-${partition.partition}`
     }
   }
