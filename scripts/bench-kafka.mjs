@@ -1,61 +1,54 @@
-// `npm run bench -- kafka`: Apache Kafka and Gregor side by side on this machine, with the same clients, one after the other,
-// by ../shared/bench/bench.py (its head tells the scenarios, and what it needs: a JDK, Maven and confluent-kafka for Python). The
-// rates at which they write are also given as shares of the ceiling: what these clients reach against brokers that store nothing.
-//   npm run bench -- kafka [--rounds 3] [--only start,produce100]
-import { spawnSync } from 'node:child_process'
-import { access, mkdir, readFile } from 'node:fs/promises'
-import { fileURLToPath } from 'node:url'
+// `npm run bench -- kafka`: three brokers of Apache Kafka and three of Gregor on this machine, with the same settings and the same
+// clients, in turn. It prints the table of docs/performance.md. It needs what the interop suite needs:
+//   eval "$(scripts/install-interop.sh)"
+//   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack]
 import { parseArgs } from 'node:util'
-import { ceilingServer } from './bench/ceiling.mjs'
+import { lifeOfCluster, loads, warmUp } from './bench/kafka/scenarios.mjs'
+import { systems } from './bench/kafka/systems.mjs'
+import { Table } from './bench/kafka/table.mjs'
+import { machine } from './bench/machine.mjs'
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '1' }, only: { type: 'string' } } })
-const root = fileURLToPath(new URL('..', import.meta.url))
-const bench = fileURLToPath(new URL('../../shared/bench/bench.py', import.meta.url))
-await access(bench).catch(() => fail(`${bench} is not there: this benchmark is not a part of the project`))
-await mkdir(`${root}.tmp/bench`, { recursive: true })
+const all = ['start', 'failover', ...Object.keys(loads)]
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '5' }, only: { type: 'string', default: all.join() } }
+})
+const wanted = values.only.split(',')
+const unknown = wanted.filter((name) => !all.includes(name))
+if (unknown.length > 0) throw new Error(`there is no scenario ${unknown.join(', ')}; there are ${all.join(', ')}`)
 
-const scenarios = values.only?.split(',')
-const writing = ['produce100', 'produce1k'].filter((name) => scenarios?.includes(name) ?? true)
-
-for (let round = 1; round <= Number(values.rounds); round++) {
-  const files = ['kafka', 'gregor'].map((system) => measure(system, { round, only: scenarios }))
-  const ceiling =
-    writing.length === 0
-      ? undefined
-      : measure('ceiling', { round, only: writing, system: 'gregor', command: `node ${ceilingServer} server` })
-  console.log(`round ${round}`)
-  run(['compare', ...files], { stdout: 'inherit' })
-  if (ceiling !== undefined) await printShares(files, ceiling)
+const table = new Table()
+const wantedLoads = wanted.flatMap((name) => loads[name] ?? [])
+if (wantedLoads.length > 0) await measureLoads()
+if (wanted.includes('start') || wanted.includes('failover')) {
+  await inRounds(async (order) => {
+    for (const name of order) table.add(name, await lifeOfCluster(systems[name], wanted.includes('failover')))
+  })
 }
+console.log(`${table.text()}\n\n${JSON.stringify(machine())}`)
 
-/** Returns the file with the figures. \`system\` is what bench.py calls it, \`command\` what it starts in place of Gregor. */
-function measure(name, { round, only = [], system = name, command }) {
-  const file = `${root}.tmp/bench/${name}-${round}.json`
-  const options = only.length === 0 ? [] : ['--only', only.join(',')]
-  const env = command === undefined ? process.env : { ...process.env, GREGOR_CMD: command }
-  run(['run', '--system', system, '--out', file, ...options], { stdout: 'ignore', env })
-  return file
-}
-
-async function printShares(files, ceilingFile) {
-  const [kafka, gregor, ceiling] = await Promise.all(
-    [...files, ceilingFile].map(async (file) => JSON.parse(await readFile(file, 'utf8')))
-  )
-  for (const name of writing) {
-    const most = ceiling[name].records_per_s
-    const shares = [kafka, gregor].map((figures) => (figures[name].records_per_s / most).toFixed(2))
-    console.log(
-      `${`${name}.share_of_ceiling (${most})`.padEnd(32)}${shares.map((share) => share.padStart(14)).join('')}`
-    )
+/** The clusters run all the time, so that their compilers stay warm. One of them has load at a time. */
+async function measureLoads() {
+  const clusters = {}
+  try {
+    for (const [name, start] of Object.entries(systems)) clusters[name] = await start()
+    await warmUp(clusters, wantedLoads)
+    await inRounds(async (order) => {
+      for (const { measure, ceiling } of wantedLoads) {
+        const most = await ceiling?.(clusters.ceiling)
+        for (const name of order) table.add(name, await measure(clusters[name], most))
+      }
+      for (const name of order)
+        table.add(name, { 'memory of a broker after load, MB': await clusters[name].memoryMb() })
+    })
+  } finally {
+    await Promise.all(Object.values(clusters).map((cluster) => cluster.discard()))
   }
 }
 
-function run(args, { stdout, env = process.env }) {
-  const { status } = spawnSync('python3', [bench, ...args], { cwd: root, env, stdio: ['ignore', stdout, 'inherit'] })
-  if (status !== 0) fail(`bench.py ${args.join(' ')} failed`)
-}
-
-function fail(message) {
-  console.error(message)
-  process.exit(1)
+/** The order changes with each round, because a machine's speed drifts. */
+async function inRounds(measure) {
+  for (let round = 1; round <= Number(values.rounds); round++) {
+    console.error(`Round ${round} of ${values.rounds} …`)
+    await measure(round % 2 === 1 ? ['kafka', 'gregor'] : ['gregor', 'kafka'])
+  }
 }

@@ -5,11 +5,14 @@
 //   tests  a cluster inside a test (gregor/testing): time until it is ready, and memory
 //   dev    `npx gregor dev`: time until a client has written a record, and memory
 //   copy   how long producers wait before, and while, a broker that lost its disk copies everything
+//   plan   the balancer's planner on 100,000 partitions
 //   security  how many times the processor time TLS and ACLs take; needs openssl
 //   host   how much more two brokers of one `gregor server` write on two cores than one on one; needs Linux
+//   cores  the same for more cores than this machine has, by simulation
+//   console  producers' p99 during a search of the console, and the time for a list of 5,000 topics
 // and what moved since the stored baseline. Figures of different machines, or of a busy one, cannot be compared: the baseline tells
 // its own.
-//   npm run bench -- [micro|macro|tests|dev|copy|security|host]… [--seconds 10] [--save] [--profile FOLDER]
+//   npm run bench -- [PART]… [--seconds 10] [--save] [--profile FOLDER]
 //   npm run bench -- --compare COMMIT [--pairs 5] [--limit 220]
 // runs another build and this one in turn, and says what moved by more than noise. --compare-node FILE does so with another Node.
 // It ends after --limit seconds, whatever has been measured.
@@ -22,10 +25,12 @@ import { parseArgs } from 'node:util'
 import { machine } from './bench/machine.mjs'
 import { runComparison } from './bench/compare.mjs'
 import { runCopy } from './bench/copy.mjs'
+import { runCores } from './bench/cores.mjs'
 import { runDevCluster } from './bench/dev-cluster.mjs'
 import { runHost } from './bench/host.mjs'
 import { runMacro } from './bench/macro.mjs'
 import { runMicro } from './bench/micro.mjs'
+import { runPlan } from './bench/plan.mjs'
 import { runSecurity } from './bench/security.mjs'
 import { runTestCluster } from './bench/test-cluster.mjs'
 
@@ -47,7 +52,19 @@ if (values.compare !== undefined || values['compare-node'] !== undefined) {
   await runComparison({ commit, node, pairs: Number(pairs), limitSeconds: Number(limit) })
   process.exit(0)
 }
-const allParts = ['micro', 'macro', 'tests', 'dev', 'copy', 'security', 'host']
+const seconds = Number(values.seconds)
+const benchmarks = {
+  micro: { title: 'micro, microseconds a call', run: runMicro },
+  macro: { title: 'macro', run: () => runMacro({ seconds, profileFolder }) },
+  tests: { title: 'a cluster inside a test', run: runTestCluster },
+  dev: { title: 'npx gregor dev', run: runDevCluster },
+  copy: { title: 'a producer while a broker copies', run: () => runCopy({ seconds }) },
+  plan: { title: 'plans for 100,000 partitions', run: runPlan },
+  security: { title: 'security, times the processor time', run: () => runSecurity({ seconds }) },
+  host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
+  cores: { title: 'hosts × cores, simulated', run: runCores }
+}
+const allParts = Object.keys(benchmarks)
 const parts = positionals.length > 0 ? positionals : allParts
 const unknown = parts.filter((part) => !allParts.includes(part))
 if (unknown.length > 0) throw new Error(`there is no part ${unknown.join(', ')}; there are ${allParts.join(', ')}`)
@@ -56,21 +73,11 @@ if (profileFolder !== undefined) await mkdir(profileFolder, { recursive: true })
 
 const baseline = JSON.parse(await readFile(baselineFile, 'utf8').catch(() => '{}'))
 const measured = { machine: machine() }
-if (parts.includes('micro')) measured.micro = await runMicro()
-if (parts.includes('macro')) measured.macro = await runMacro({ seconds: Number(values.seconds), profileFolder })
-if (parts.includes('tests')) measured.tests = runTestCluster()
-if (parts.includes('dev')) measured.dev = await runDevCluster()
-if (parts.includes('copy')) measured.copy = await runCopy({ seconds: Number(values.seconds) })
-if (parts.includes('security')) measured.security = await runSecurity({ seconds: Number(values.seconds) })
-if (parts.includes('host')) measured.host = await runHost({ seconds: Number(values.seconds) })
-
-report('micro, microseconds a call', flatten(measured.micro), flatten(baseline.micro))
-report('macro', flatten(measured.macro), flatten(baseline.macro))
-report('a cluster inside a test', flatten(measured.tests), flatten(baseline.tests))
-report('npx gregor dev', flatten(measured.dev), flatten(baseline.dev))
-report('a producer while a broker copies', flatten(measured.copy), flatten(baseline.copy))
-report('security, times the processor time', flatten(measured.security), flatten(baseline.security))
-report('several brokers of a host', flatten(measured.host), flatten(baseline.host))
+for (const part of parts) {
+  const { title, run } = benchmarks[part]
+  measured[part] = await run()
+  report(title, flatten(measured[part]), flatten(baseline[part]))
+}
 console.log(`now:      ${JSON.stringify(measured.machine)}\nbaseline: ${JSON.stringify(baseline.machine ?? null)}`)
 if (profileFolder !== undefined) console.log(`CPU profiles: ${profileFolder}`)
 if (values.save) await writeFile(baselineFile, `${JSON.stringify({ ...baseline, ...measured }, undefined, 2)}\n`)

@@ -14,7 +14,8 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 /**
  * Starts brokers (three) with a folder and ports of their own, and waits until they are ready. With `profileFolder` each writes a
  * CPU profile when it ends; `settings` are added to its configs; `onLine` gets the id of a broker and a line that it logs.
- * `command` is the `gregor` command of another build, `node` another Node to run it.
+ * `command` is the `gregor` command of another build, `node` another Node to run it. `prepare` gets the layout and each broker
+ * before the start. Unless it `waits`, the brokers need no admin port.
  */
 export async function startCluster({
   brokers: count = 3,
@@ -22,7 +23,9 @@ export async function startCluster({
   settings = {},
   onLine = () => {},
   command,
-  node
+  node,
+  prepare = async () => {},
+  waits = true
 } = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const given = await freePorts(count * 3)
@@ -42,6 +45,8 @@ export async function startCluster({
     })
   }
   const layout = { host, folder, brokers }
+  await Promise.all(brokers.map((broker) => prepare(layout, broker)))
+  const startMs = performance.now()
   const cluster = await startLocalCluster({ layout, settings, environment, onLine, commandOf: () => command })
   // Brokers have process groups of their own: Ctrl-C, or the end of this process, does not reach them.
   const endAtExit = () => {
@@ -57,15 +62,15 @@ export async function startCluster({
     starting = started.catch(() => {})
     await started
   }
-  const stop = async () => {
+  const stop = async (graceMs = 20_000) => {
     stopped = true
     await starting
-    await cluster.stop(20_000)
+    await cluster.stop(graceMs)
     process.off('exit', endAtExit)
     await rm(folder, { recursive: true, force: true })
   }
   try {
-    await cluster.ready(READY_MS_MAX)
+    if (waits) await cluster.ready(READY_MS_MAX)
   } catch (error) {
     await stop()
     throw error
@@ -73,6 +78,7 @@ export async function startCluster({
   const processes = () => brokers.map(({ id }) => cluster.process(id))
   const usages = () => Promise.all(processes().map(({ pid }) => processUsage(pid)))
   return {
+    startMs,
     ports: brokers.map(({ kafkaPort }) => kafkaPort),
     adminPorts: brokers.map(({ adminPort }) => adminPort),
     /** Seconds of processor time that all brokers have taken since each was started. */
@@ -84,9 +90,9 @@ export async function startCluster({
     /** The folder of a broker's data. */
     dataFolder: (id) => brokers.find((broker) => broker.id === id).dataFolder,
     /** Stops one broker. */
-    endOne: async (id) => {
+    endOne: async (id, signal = 'SIGTERM') => {
       const process = cluster.process(id)
-      process.signal('SIGTERM')
+      process.signal(signal)
       await process.ended
     },
     /** Starts one broker that was ended; does not wait until it is ready. */
@@ -104,7 +110,9 @@ export async function startCluster({
     /** Resolves when every broker answers ready. */
     ready: () => cluster.ready(READY_MS_MAX),
     /** Stops the brokers and removes their folder. */
-    stop
+    stop: () => stop(),
+    /** The same without a clean shutdown, in which Kafka's last broker would wait for a quorum. */
+    discard: () => stop(0)
   }
 }
 

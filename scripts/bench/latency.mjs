@@ -57,7 +57,7 @@ export async function steadyRate(cluster, seconds) {
   }
 }
 
-async function sendBursts(targets, seconds) {
+export async function sendBursts(targets, seconds) {
   const startMs = performance.now()
   const answers = []
   for (let burst = 0; burst * BURST_MS < seconds * 1000; burst++) {
@@ -72,7 +72,7 @@ async function sendBursts(targets, seconds) {
   return Promise.all(answers)
 }
 
-const requestOf = (topicId, index, count) => [
+export const requestOf = (topicId, index, count) => [
   Buffer.concat(encodeProduce(topicId, [{ index, records: batchOfCount(100, count) }]))
 ]
 

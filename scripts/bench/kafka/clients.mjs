@@ -1,0 +1,54 @@
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+
+const CLIENT_MS_MAX = 400_000
+
+/** Runs the tools and the brokers of Apache Kafka. */
+export const kafkaScript = installed('GREGOR_KAFKA_SH')
+const python = installed('GREGOR_PYTHON')
+
+function installed(variable) {
+  const path = process.env[variable]
+  if (path === undefined) throw new Error(`${variable} is not set: run eval "$(scripts/install-interop.sh)" first`)
+  return path
+}
+
+/** Resolves with the last line that a program prints. */
+export async function run(program, ...args) {
+  const { stdout } = await promisify(execFile)(program, args.map(String), { timeout: CLIENT_MS_MAX })
+  return stdout.trim().split('\n').at(-1)
+}
+
+const bootstrapOf = ({ ports }) => ports.map((port) => `127.0.0.1:${port}`).join()
+
+/** kafka-producer-perf-test with acks=all. */
+export async function produce(cluster, { topic, records, recordBytes, rate = -1 }) {
+  const load = ['--topic', topic, '--num-records', records, '--record-size', recordBytes, '--throughput', rate]
+  const settings = ['--producer-props', `bootstrap.servers=${bootstrapOf(cluster)}`, 'acks=all']
+  const line = await run(kafkaScript, 'run', 'org.apache.kafka.tools.ProducerPerformance', ...load, ...settings)
+  const [, sent, perSecond, p99Ms] = /^(\d+) records sent, ([\d.]+) records\/sec.* (\d+) ms 99th/.exec(line).map(Number)
+  return { records: sent, perSecond, p99Ms }
+}
+
+/** kafka-consumer-perf-test. The rate leaves out the time to join the group. */
+export async function consume(cluster, { topic, records }) {
+  const load = [
+    '--bootstrap-server',
+    bootstrapOf(cluster),
+    '--topic',
+    topic,
+    '--messages',
+    records,
+    '--timeout',
+    60_000
+  ]
+  const columns = (await run(kafkaScript, 'run', 'org.apache.kafka.tools.ConsumerPerformance', ...load)).split(', ')
+  return { records: Number(columns[4]), perSecond: Number(columns[9]) }
+}
+
+/** librdkafka, which sends each record when the one before it is acknowledged. */
+export async function oneInFlight(cluster, { topic, records }) {
+  const program = fileURLToPath(new URL('one_in_flight.py', import.meta.url))
+  return JSON.parse(await run(python, program, bootstrapOf(cluster), topic, records))
+}

@@ -1,0 +1,91 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '../eventually.mjs'
+import { writeOne } from '../first-record.mjs'
+import { costOf } from '../measured.mjs'
+import { createTopic } from '../topics.mjs'
+import { consume, oneInFlight, produce } from './clients.mjs'
+
+const IDLE_MS = 5000
+const small = { topic: 'small', records: 1_000_000, recordBytes: 100 }
+const large = { topic: 'large', records: 100_000, recordBytes: 1024 }
+const steady = { topic: 'steady', records: 300_000, recordBytes: 100, rate: 20_000 }
+const single = { topic: 'single', records: 2000 }
+/** What `warmUp` writes, and what is read. */
+const stored = { ...small, records: 3_000_000 }
+
+/** `measure` resolves with figures by their names. It gets the result of `ceiling` on brokers that store nothing. */
+export const loads = {
+  produce100: fullSpeed('100 B', small),
+  produce1k: fullSpeed('1 KiB', large),
+  consume: {
+    measure: async (cluster) => {
+      const { perSecond, cpuMicros } = await withCost(consume, cluster, stored)
+      return { 'read 100 B: records per second': perSecond, 'read 100 B: CPU time, µs per record': cpuMicros }
+    }
+  },
+  rate: {
+    measure: async (cluster) => {
+      const { p99Ms, cpuMicros } = await withCost(produce, cluster, steady)
+      return { '20,000 per second: CPU time, µs per record': cpuMicros, '20,000 per second: p99, ms': p99Ms }
+    }
+  },
+  ack: {
+    measure: async (cluster) => {
+      const { p50Micros, p99Micros } = await oneInFlight(cluster, single)
+      return { 'one record in flight: p50, µs': p50Micros, 'one record in flight: p99, µs': p99Micros }
+    }
+  }
+}
+
+function fullSpeed(size, load) {
+  return {
+    ceiling: (cluster) => produce(cluster, load),
+    measure: async (cluster, most) => {
+      const { perSecond, cpuMicros } = await withCost(produce, cluster, load)
+      return {
+        [`write ${size}: records per second`]: perSecond,
+        [`write ${size}: share of the ceiling`]: perSecond / most.perSecond,
+        [`write ${size}: CPU time, µs per record`]: cpuMicros
+      }
+    }
+  }
+}
+
+async function withCost(client, cluster, load) {
+  let result
+  const { cpuMicrosPerRecord } = await costOf(cluster, async () => (result = await client(cluster, load)).records)
+  return { ...result, cpuMicros: cpuMicrosPerRecord }
+}
+
+/** Creates the topics, and lets the compilers of both systems do their work. */
+export async function warmUp({ kafka, gregor }, wanted) {
+  for (const cluster of [kafka, gregor]) {
+    for (const { topic } of [small, large, steady, single])
+      await eventually(() => createTopic(cluster, { name: topic }))
+    await produce(cluster, stored)
+    // The first consumer has the topic of offsets created.
+    if (wanted.includes(loads.consume)) await consume(cluster, small)
+  }
+}
+
+/** A new cluster: its start, its memory at rest, and with `failover` the death of a leader. */
+export async function lifeOfCluster(start, failover) {
+  const cluster = await start()
+  try {
+    let topic
+    await eventually(async () => (topic = await createTopic(cluster, { name: 'first', partitions: 1 })))
+    const written = () => eventually(() => writeOne(cluster.ports, topic))
+    await written()
+    const figures = { 'start to the first acknowledged record, s': (performance.now() - cluster.startMs) / 1000 }
+    await pause(IDLE_MS)
+    figures['memory of an idle broker, MB'] = await cluster.memoryMb()
+    if (!failover) return figures
+    const leader = 1 + cluster.ports.findIndex((port) => topic.byLeader.get(port)?.length > 0)
+    const killMs = performance.now()
+    await cluster.endOne(leader, 'SIGKILL')
+    await written()
+    return { ...figures, 'pause of writes when the leader is killed, ms': performance.now() - killMs }
+  } finally {
+    await cluster.discard()
+  }
+}

@@ -1,0 +1,72 @@
+import { planLeaders, planMoves, unplaceable } from '../../packages/metadata/dist/index.js'
+import { medians } from './measured.mjs'
+
+const PARTITIONS = 100_000
+/** As many as the balancer plans at a time. */
+const MOVES = 100
+const LEADERS = 5
+const RACKS = 5
+const ROUNDS = 3
+
+/**
+ * The balancer's planner on 100,000 partitions: how long it takes for the next moves, and its longest step, during which nothing
+ * else runs. Steps include the garbage collections that fall into them.
+ */
+export function runPlan() {
+  return { ...plansFor(5), ...plansFor(100) }
+}
+
+function plansFor(count) {
+  const brokers = Array.from({ length: count }, (_, index) => brokerOf(index + 1))
+  const partitions = Array.from({ length: PARTITIONS }, (_, index) => partitionOf(index, count))
+  const grown = { partitions, brokers: [...brokers, brokerOf(count + 1)] }
+  const drained = { partitions, brokers: brokers.with(0, { ...brokers[0], state: 'leaving' }) }
+  return {
+    [`${count} brokers, fill a new one`]: timed(() => planMoves(grown, { movesMax: MOVES })),
+    [`${count} brokers, check a drain`]: timed(() => unplaceable(drained, 1)),
+    [`${count} brokers, drain one`]: timed(() => planMoves(drained, { movesMax: MOVES })),
+    [`${count} brokers, move leaders`]: timed(() => planLeaders(drained, { changesMax: LEADERS }))
+  }
+}
+
+function timed(plan) {
+  const round = () => {
+    const work = plan()
+    let totalMs = 0
+    let longestStepMs = 0
+    for (let done = false; !done;) {
+      const startMs = performance.now()
+      done = work.next().done
+      const stepMs = performance.now() - startMs
+      totalMs += stepMs
+      longestStepMs = Math.max(longestStepMs, stepMs)
+    }
+    return { totalMs, longestStepMs }
+  }
+  return medians(Array.from({ length: ROUNDS }, round))
+}
+
+const brokerOf = (id) => ({
+  id,
+  rack: `rack-${id % RACKS}`,
+  host: `host-${id}`,
+  state: 'live',
+  diskBytes: 1e13,
+  usedBytes: 0
+})
+
+/** Sizes and rates are skewed, and the same in each run. */
+function partitionOf(index, brokers) {
+  const topic = `topic-${Math.floor(index / 10)}`
+  const bytes = Math.floor(1e6 * Math.exp(4 * ((index * Math.SQRT2) % 1)))
+  const replicas = [0, 1, 2].map((step) => 1 + ((index + step) % brokers))
+  return {
+    topicId: topic,
+    topic,
+    partition: index % 10,
+    replicas,
+    bytes,
+    rate: (bytes / 1e4) * ((index * Math.E) % 1),
+    pinned: undefined
+  }
+}
