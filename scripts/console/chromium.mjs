@@ -4,6 +4,27 @@ import { chromium } from 'playwright-core'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
+const unwanted = [
+  // Each window would load pages of its own for the address bar, which takes longer than most tests.
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  'WebUIOmniboxFullPopup',
+  'PreloadTopChromeWebUI',
+  'SpareRendererForSitePerProcess',
+  // This list replaces Playwright's own, of which these matter here.
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'AimEnabled',
+  'HttpsFirstBalancedModeAutoEnable',
+  'NetworkTimeServiceQuerying',
+  'PreconnectToSearch',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'OptimizationHints',
+  'PaintHolding'
+]
+
 /** Starts the browser that CHROMIUM names, or the one on the PATH. It reaches nothing but this machine. */
 export function launchChromium() {
   const folders = (process.env.PATH ?? '').split(delimiter)
@@ -16,6 +37,8 @@ export function launchChromium() {
     executablePath,
     args: [
       '--disable-gpu',
+      '--disable-software-rasterizer',
+      `--disable-features=${unwanted.join()}`,
       '--disable-quic',
       '--disable-background-networking',
       '--disable-component-update',

@@ -5,6 +5,7 @@ import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
+import { button, press } from './support/find.ts'
 import { pressOn, typeInto } from './support/keyboard.ts'
 
 const browser = useBrowser()
@@ -20,6 +21,18 @@ async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
 }
 
+/** A topic on broker 1 that no other broker will ever have copied. */
+async function createThrottled(topic: string): Promise<void> {
+  await create({
+    ...topicOn(topic, [1]),
+    configEntries: [{ name: 'leader.replication.throttled.replicas', value: '*' }]
+  })
+  const producer = kafkaClient(cluster.bootstrap).producer({ createPartitioner: () => () => 0 })
+  await producer.connect()
+  for (let batch = 0; batch < 8; batch++) await producer.send({ topic, messages: [{ value: Buffer.alloc(900_000) }] })
+  await producer.disconnect()
+}
+
 async function replicasOf(topic: string): Promise<string> {
   const { topics } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.fetchTopicMetadata({ topics: [topic] })
@@ -27,12 +40,13 @@ async function replicasOf(topic: string): Promise<string> {
   return topics[0]!.partitions[0]!.replicas.join()
 }
 
-const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
 const confirm = (page: Page, name: string) => pressOn(page.getByRole('dialog').getByRole('button', { name }))
 const problems = (page: Page) => page.getByRole('list', { name: 'Problems' }).getByRole('listitem')
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ settings: { 'gregor.balance.enable': 'false' } })
+  cluster = await startTestCluster({
+    settings: { 'gregor.balance.enable': 'false', 'leader.replication.throttled.rate': '1' }
+  })
   await create(topicOn('orders', [1, 3]))
 })
 afterAll(() => cluster.dispose())
@@ -45,16 +59,18 @@ describe('a healthy cluster', () => {
     await page.getByText(cluster.layout.brokers[2]!.dataFolder).waitFor()
     await checkPage(page, 'broker')
 
-    await pressOn(button(page, 'Drain'))
+    await press(page, 'Drain')
     await page.getByText('Other brokers have room for the 1 replica').waitFor()
     await page.getByText('gregor brokers drain 3').waitFor()
     await confirm(page, 'Drain broker 3')
     await page.getByText('Broker 3 has no replicas any more').waitFor()
     await until('orders has left broker 3', async () => (await replicasOf('orders')) === '1,2')
 
-    await pressOn(button(page, 'Return to service'))
+    await press(page, 'Return to service')
     await confirm(page, 'Return broker 3')
     await button(page, 'Drain').waitFor()
+    await goTo(page, '/brokers/3/configs?search=gregor.balance')
+    await page.getByText('gregor.balance.enable').first().waitFor()
   })
 
   test('a voter is removed and added again', async () => {
@@ -62,13 +78,13 @@ describe('a healthy cluster', () => {
     const margin = page.getByRole('status')
     await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
     await checkPage(page, 'quorum')
-    await pressOn(button(page, 'Remove voter 3'))
+    await press(page, 'Remove voter 3')
     await page.getByRole('dialog').getByText('2 of 2 voters up: one failure stops metadata').waitFor()
     await confirm(page, 'Remove voter 3')
     await margin.getByText('2 of 2 voters up').waitFor()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
 
-    await pressOn(button(page, 'Add voter 3'))
+    await press(page, 'Add voter 3')
     await confirm(page, 'Add voter 3')
     await margin.getByText('3 of 3 voters up').waitFor()
   })
@@ -82,12 +98,7 @@ describe('a healthy cluster', () => {
 
 describe('without broker 3', () => {
   beforeAll(async () => {
-    await create(
-      topicOn('single', [3]),
-      topicOn('payments', [1, 3], 2),
-      topicOn('clicks', [1, 2, 3]),
-      topicOn('audit', [1])
-    )
+    await create(topicOn('single', [3]), topicOn('payments', [1, 3], 2), topicOn('clicks', [1, 2, 3]))
     await killBroker(cluster, 3)
   })
 
@@ -119,30 +130,44 @@ describe('without broker 3', () => {
     await checkPage(page, 'brokers')
   })
 
-  test('a move to it waits, and can be stopped', async () => {
+  test('a slow move shows its progress, and can be stopped', async () => {
+    await createThrottled('audit')
     const page = await browser.open(consoleUrl(cluster, '/reassignments'))
-    await pressOn(button(page, 'Move a partition'))
+    await press(page, 'Move a partition')
     await typeInto(page.getByLabel('Topic'), 'audi')
     await page.getByText('There is no topic audi.').waitFor()
     await page.keyboard.type('t')
-    await pressOn(page.getByLabel('Broker 3 · fenced'), 'Space')
-    await page.getByText('"replicas":[1,3]').waitFor()
+    expect(await page.getByLabel('Broker 3 · fenced').isDisabled()).toBe(true)
+    await pressOn(page.getByLabel('Broker 2'), 'Space')
+    await page.getByText('"replicas":[1,2]').waitFor()
     await checkPage(page, 'move-dialog')
     await confirm(page, 'Move audit-0')
-    await page.getByText('Waits for broker 3, which is down').waitFor()
+    await page.getByText(/Broker 2 has .* of [\d.]+ MiB/).waitFor()
     await checkPage(page, 'reassignments')
 
-    await pressOn(button(page, 'Stop moving audit-0'))
+    await press(page, 'Stop moving audit-0')
     await confirm(page, 'Stop moving audit-0')
     await page.getByText('No partition is moving').waitFor()
     await until('audit is where it was', async () => (await replicasOf('audit')) === '1')
+  })
+
+  test('it can be removed once it has no replicas and its id was typed', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/brokers/3'))
+    await page.getByText('Drain it first').waitFor()
+    const topics = ['single', 'payments', 'clicks']
+    await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.deleteTopics({ topics, timeout: 30_000 }))
+    await press(page, 'Remove')
+    expect(await button(page, 'Remove broker 3').isDisabled()).toBe(true)
+    await page.keyboard.type('3')
+    await confirm(page, 'Remove broker 3')
+    await page.getByText('2 of 2 brokers up').waitFor()
   })
 
   test('the last broker serves the first screen without a quorum, and says so first', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
     await problems(page).first().getByText('Broker 1 reaches no active controller').waitFor()
-    await page.getByText('Broker 2 does not answer').waitFor()
+    await problems(page).getByText('Broker 2 does not answer').waitFor()
     await page.getByText('Partitions: not checked').waitFor()
     await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
     await page.getByText('This broker reaches no leader of the quorum').waitFor()

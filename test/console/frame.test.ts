@@ -22,6 +22,7 @@ beforeAll(async () => {
         .join(','),
       'authorizer.class.name': authorizer,
       'super.users': 'User:admin',
+      'stopped.process.kill.ms': '0',
       'console.read.only': 'true'
     }
   })

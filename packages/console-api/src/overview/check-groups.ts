@@ -56,7 +56,7 @@ export function checkGroups(groups: readonly WatchedGroup[], missing: readonly s
       subjects: rest.map(({ id }) => ({ type: 'group', group: id }))
     })
   }
-  if (missing[0] !== undefined) return unknown('Groups', missing[0], findings)
+  if (missing.length > 0) return unknown('Groups', 'Some coordinators did not answer', findings)
   return verdict(
     'Groups',
     findings,

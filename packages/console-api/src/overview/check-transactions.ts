@@ -7,7 +7,7 @@ import { counted, roughly } from './words.ts'
 export function checkTransactions(transactions: readonly OpenTransaction[], missing: readonly string[]): Verdict {
   const hanging = transactions.filter((transaction) => transaction.hanging && transaction.holds.length > 0)
   const findings = hanging.length === 0 ? [] : [findingOf(hanging)]
-  if (missing[0] !== undefined) return unknown('Transactions', missing[0], findings)
+  if (missing.length > 0) return unknown('Transactions', 'Some coordinators or leaders did not answer', findings)
   const [oldest] = transactions
   const proof =
     oldest === undefined ? 'None is open' : `${transactions.length} open, the oldest for ${roughly(oldest.ageMs)}`

@@ -23,7 +23,7 @@ export const conditions = {
   'no-active-controller': critical(
     'Start voters until more than half of them run. If they run, check their gRPC ports.'
   ),
-  'offline-partitions': critical('Start a broker that has them. One in-sync or eligible replica is enough.'),
+  'offline-partitions': critical('Start the brokers that are gone. One in-sync or eligible replica is enough.'),
   'under-min-isr': critical('Bring the missing brokers back. Records that were acknowledged are safe.'),
   'quorum-at-risk': critical('Bring the missing voters back before you stop any other node.', {
     runbook: 'broker-down'
@@ -34,19 +34,19 @@ export const conditions = {
   shortage: critical('The log of the broker tells more. It goes on by itself when the shortage ends.', {
     runbook: null
   }),
-  'log-failed': critical('Bring the other replicas back, so that the broker can copy from them.'),
   'unclean-election': critical('Tell the owners of the topic. The log of the controller names it.'),
+  'fetch-fails': critical('Stop this broker with SIGTERM, so that other replicas lead.', { forMs: 4 * minuteMs }),
   'broker-down': critical('Start it if its process has ended. Its log tells why it ended.'),
+  'broker-fenced': critical('Start it. If it runs, check the network between it and the active controller.'),
   'group-behind': warning('Check that its consumers run and commit. Add consumers if they cannot keep up.', {
     runbook: null
   }),
   'transaction-hangs': warning('Check its producer. Abort the transaction if the producer is gone.'),
-  'broker-fenced': warning('Start it. If it runs, check the network between it and the active controller.'),
+  'log-failed': warning('Bring the other replicas back, so that the broker can copy from them.'),
   'under-replicated': warning('Bring missing brokers back. A broker that runs catches up by itself.'),
   'disk-fills': warning('Set `retention.bytes` on the topics that grow, or enlarge the disk.'),
   'log-damaged': warning('If it happens again on this host, replace the disk and test the memory.'),
   'produce-fails': warning('The runbook shows how to find the error that producers get.', { forMs: 4 * minuteMs }),
-  'fetch-fails': warning('Stop this broker with SIGTERM, so that other replicas lead.', { forMs: 4 * minuteMs }),
   'memory-high': warning('Keep the limit of the container 25 % above `gregor.memory.max.bytes`.'),
   'replica-lag': warning('Wait if the lag falls. Otherwise check the disk and network of the follower.', {
     forMs: minuteMs

@@ -53,6 +53,7 @@ export function marginOf(
   const voters = members.filter(({ isVoter }) => isVoter)
   const up = voters.filter(({ state }) => state !== 'silent').length
   const spare = up - Math.floor(voters.length / 2) - 1
+  if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so none may fail' }
   const noSpare = spare < 0 ? 'that is no majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata`
   return {
     spare,

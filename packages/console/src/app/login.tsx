@@ -27,7 +27,7 @@ export function Login({ onDone, isOptional }: LoginProps) {
       <div class="card stack">
         <div>
           <h1>Log in</h1>
-          <p class="muted">Use a SCRAM user of this cluster. You get the same rights as on the Kafka port.</p>
+          <p class="muted">Use the same user as on the Kafka port. You get the same rights.</p>
         </div>
         {!isSecureContext && (
           <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>

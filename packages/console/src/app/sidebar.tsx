@@ -57,7 +57,6 @@ function Account({ onLogIn }: { readonly onLogIn: () => void }) {
         <strong>
           <Text value={user ?? 'Anonymous'} />
         </strong>
-        {readOnly && <Badge>read-only</Badge>}
         {canLogIn && (
           <Button small onClick={user === undefined ? onLogIn : () => api.delete('session')}>
             {user === undefined ? 'Log in' : 'Log out'}
@@ -67,6 +66,11 @@ function Account({ onLogIn }: { readonly onLogIn: () => void }) {
       <small title={`Cluster ${clusterId}`}>
         Broker {nodeId} · version {version}
       </small>
+      {readOnly && (
+        <p>
+          <Badge>read-only</Badge>
+        </p>
+      )}
     </div>
   )
 }

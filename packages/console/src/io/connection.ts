@@ -13,7 +13,7 @@ interface Session {
 }
 
 /** Together less than the 2 s in which the page tells of a broker that hangs. */
-const pauseMs = 600
+const pauseMs = 500
 const patienceMs = 1200
 /** A slow answer still ends the notice, so the request outlasts the patience. */
 const giveUpMs = 5000

@@ -34,8 +34,8 @@ async function toClipboard(text: string): Promise<void> {
 export function Command({ line }: { readonly line: string }) {
   return (
     <div class="command">
-      <code>{visible(line, { keepLines: true })}</code>
       <CopyButton text={line} />
+      <code>{visible(line, { keepLines: true })}</code>
     </div>
   )
 }

@@ -20,6 +20,7 @@ import {
   type PageProps,
   type Resource
 } from '../../ui/index.ts'
+import { Configs } from '../configs/index.tsx'
 import { BrokerActions, DrainProgress } from './drain.tsx'
 import { inSyncText, MemoryUse, Roles, Room, State } from './parts.tsx'
 
@@ -32,7 +33,7 @@ export function Broker({ params: { id } }: PageProps<'id'>) {
 }
 
 export function BrokerConfigs({ params: { id } }: PageProps<'id'>) {
-  return <BrokerPage id={id}>{() => null}</BrokerPage>
+  return <BrokerPage id={id}>{() => <Configs type="broker" name={id} />}</BrokerPage>
 }
 
 function BrokerPage({

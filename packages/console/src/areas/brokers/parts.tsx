@@ -5,7 +5,7 @@ const states: Readonly<Record<BrokerState, readonly [Tone, string]>> = {
   up: ['ok', 'Up'],
   stopping: ['info', 'Stopping'],
   silent: ['bad', 'No answer'],
-  fenced: ['warn', 'Fenced']
+  fenced: ['bad', 'Fenced']
 }
 
 export function State({ state }: Pick<BrokerRow, 'state'>) {
@@ -30,7 +30,7 @@ export function Room({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
   return (
     <Meter share={1 - freeBytes / totalBytes} tone={isShort ? 'bad' : 'info'}>
       {isShort && 'Only '}
-      {sizeText(freeBytes)} free <span class="muted">of {sizeText(totalBytes)}</span>
+      {sizeText(freeBytes)} free <span class="muted nowrap">of {sizeText(totalBytes)}</span>
     </Meter>
   )
 }
@@ -38,7 +38,7 @@ export function Room({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
 export function MemoryUse({ usedBytes, bytesMax }: { readonly usedBytes: number; readonly bytesMax: number }) {
   return (
     <Meter share={usedBytes / bytesMax}>
-      {sizeText(usedBytes)} <span class="muted">of {sizeText(bytesMax)}</span>
+      {sizeText(usedBytes)} <span class="muted nowrap">of {sizeText(bytesMax)}</span>
     </Meter>
   )
 }

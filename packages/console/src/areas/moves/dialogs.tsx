@@ -87,6 +87,7 @@ function BrokerChoice(props: { placement: PlacementAnswer; chosen: Brokers; onCh
           <Checkbox
             key={id}
             label={[`Broker ${id}`, rack, isFenced && 'fenced'].filter(Boolean).join(' · ')}
+            disabled={isFenced && !replicas.includes(id)}
             value={chosen.includes(id)}
             onChange={(isOn) => onChange(isOn ? [...chosen, id] : chosen.filter((other) => other !== id))}
           />

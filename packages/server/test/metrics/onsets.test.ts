@@ -1,0 +1,30 @@
+import { expect, test } from '@jest/globals'
+import type { PartitionImage } from '@gregor/metadata'
+import { Onsets } from '../../src/metrics/onsets.ts'
+
+/** The onset after a partition went through these ISRs, at the times 1, 2, and so on. */
+function onsetAfter(...isrs: number[][]) {
+  const onsets = new Onsets()
+  const states = isrs.map((isr) => ({ replicas: [1, 2, 3], isr, leader: isr[0] ?? -1 }) as unknown as PartitionImage)
+  for (let time = 1; time < states.length; time++) {
+    onsets.apply(
+      { partitions: [{ before: states[time - 1], after: states[time]! }], brokers: [] },
+      { brokers: new Map() },
+      time
+    )
+  }
+  return onsets.partitions.get(states.at(-1)!)
+}
+
+test('a partition remembers its first loss and its last', () => {
+  expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
+})
+
+test('it forgets both when it is whole again', () => {
+  expect(onsetAfter([1, 2, 3], [1], [1, 2, 3])).toBeUndefined()
+  expect(onsetAfter([1, 2, 3], [1], [1, 2, 3], [2, 3])).toEqual({ lackingMs: 3, worseMs: 3 })
+})
+
+test('a loss from before the start of this broker gets no time', () => {
+  expect(onsetAfter([1, 2], [])).toEqual({ worseMs: 1 })
+})

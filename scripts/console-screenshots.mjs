@@ -1,0 +1,91 @@
+// Makes the pictures of docs/console.md. Three brokers carry flights (npm package vega-datasets) for a few minutes, and one
+// consumer ends early, so that the first screen has something to say.
+//   npm run build && node scripts/console-screenshots.mjs [MINUTES]
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import kafkajs from 'kafkajs'
+import { layOutCluster, startLocalCluster } from '../packages/server/dist/index.js'
+import { freePortRange } from './bench/ports.mjs'
+import { launchChromium } from './console/chromium.mjs'
+
+const seconds = Number(process.argv[2] ?? 4) * 60
+const images = fileURLToPath(new URL('../docs/images', import.meta.url))
+const flights = JSON.parse(
+  await readFile(new URL('../data/flights-20k.json', import.meta.resolve('vega-datasets')), 'utf8')
+)
+const folder = await mkdtemp(join(tmpdir(), 'gregor-screenshots-'))
+const port = await freePortRange(9)
+const ports = { kafka: port, rpc: port + 3, admin: port + 6 }
+const url = `http://127.0.0.1:${ports.admin}/console/`
+
+const layout = layOutCluster({ host: '127.0.0.1', folder, count: 3, ports })
+const cluster = await startLocalCluster({ layout, onLine: () => {} })
+const kafka = new kafkajs.Kafka({ brokers: cluster.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING })
+const clients = []
+try {
+  await cluster.ready(60_000)
+  const admin = await connected(kafka.admin())
+  const topics = ['flights', 'delays'].map((topic) => ({ topic, numPartitions: 6, replicationFactor: 3 }))
+  await admin.createTopics({ topics, timeout: 30_000 })
+  await consume('departure-board', 'flights')
+  const refunds = await consume('refunds', 'delays')
+  const producer = await connected(kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner }))
+  // Brokers measure the lag of groups once somebody has looked.
+  await fetch(`${url}api/overview`)
+  await produce(producer, seconds * 0.4)
+  await refunds.disconnect()
+  await produce(producer, seconds * 0.6)
+  await Promise.all([produce(producer, 20), photograph()])
+} finally {
+  await Promise.allSettled(clients.map((client) => client.disconnect()))
+  await cluster.stop(5000)
+  await rm(folder, { recursive: true, force: true })
+}
+
+async function connected(client) {
+  clients.push(client)
+  await client.connect()
+  return client
+}
+
+async function consume(groupId, topic) {
+  const consumer = await connected(kafka.consumer({ groupId }))
+  await consumer.subscribe({ topic, fromBeginning: true })
+  await consumer.run({ eachBatch: async () => {} })
+  return consumer
+}
+
+/** Each second brings the flights of one day, and the next day follows every ten. */
+async function produce(producer, forSeconds) {
+  const days = [...new Set(flights.map(({ date }) => date.slice(0, 10)))]
+  const message = (flight) => ({ key: flight.origin, value: JSON.stringify(flight), headers: { source: 'timetable' } })
+  for (let second = 0; second < forSeconds; second++) {
+    const ofDay = flights.filter(({ date }) => date.startsWith(days[Math.floor(second / 10) % days.length]))
+    const topicMessages = [
+      { topic: 'flights', messages: ofDay.map(message) },
+      { topic: 'delays', messages: ofDay.filter(({ delay }) => delay > 0).map(message) }
+    ]
+    await Promise.all([producer.sendBatch({ topicMessages }), pause(1000)])
+  }
+}
+
+async function photograph() {
+  const browser = await launchChromium()
+  try {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
+    const save = (name) => page.screenshot({ path: join(images, `console-${name}.png`), caret: 'initial' })
+    await page.goto(url)
+    await page.getByText(/^Group refunds is .* behind/).waitFor()
+    await save('overview')
+    await page.emulateMedia({ colorScheme: 'dark' })
+    await page.goto(`${url}#/topics/flights`)
+    await page.locator('[data-row] [aria-expanded]').nth(1).click()
+    await page.locator('pre').first().waitFor()
+    await save('records')
+  } finally {
+    await browser.close()
+  }
+}
