@@ -1,6 +1,6 @@
 // Merges the compiled packages, and what they use of others, into the files of the published package `gregor`, in dist:
-// one for the command, one for brokers, one for the other commands, one for what they share, and one for clusters inside
-// tests. Node spends about a millisecond on each file that it loads, and npm about as much on each that it installs. Names
+// scripts/bundle/groups.mjs says which there are.
+// Node spends about a millisecond on each file that it loads, and npm about as much on each that it installs. Names
 // stay as they are, and source maps lead to the TypeScript (`node --enable-source-maps`). packages/server/bin/gregor.cjs
 // uses the result, too.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { bundleConsole } from './bundle/console.mjs'
+import { groups } from './bundle/groups.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
 
@@ -27,53 +28,16 @@ const beside = Object.keys(require('../package.json').dependencies)
 /** Used by calls of grpc-js that nobody makes here. */
 const unused = ['@grpc/proto-loader']
 
-/** Brokers inside a test have no TLS and no logins: nothing there loads these files, and the libraries that they need. */
-const ofSecurity = /\/(?:tls\/dist\/(?:jks|pkcs12)-store|broker\/dist\/authentication\/token-checker)\.js$/
-const withoutTls = { name: 'without-tls', load: (id) => (ofSecurity.test(id) ? 'export {}' : null) }
-
-const sharedRe2js = {
-  name: 'shared-re2js',
-  resolveId: (id) => (id === 're2js' ? { id: './re2js.cjs', external: true } : null)
-}
-
-const { testing, ...applications } = libraries('.js')
 await merge({
-  input: {
-    cli: compiled('server/dist/cli.js'),
-    ...applications,
-    // Clusters inside tests load the same copy.
-    re2js: 're2js',
-    // Loaded by threads of their own: packages/server/src/io/worker-thread.ts.
-    'batch-worker': compiled('server/dist/io/batch-worker.js'),
-    'compaction-worker': compiled('server/dist/io/compaction-worker.js'),
-    'record-worker': compiled('console-api/dist/records/io/record-worker.js'),
-    'schema-worker': compiled('schemas/dist/io/schema-worker.js'),
-    'survey-worker': compiled('server/dist/io/survey-worker.js')
-  },
-  plugins: [licenses('licenses.txt')],
-  // What a broker shares with the commands for operators and with its threads, and those commands: else it becomes dozens
-  // of files.
-  groups: [
-    { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
-    // All that `gregor dev` needs of them before it starts brokers.
-    { name: 'address', test: /packages\/(?:base\/dist\/address|server\/dist\/dev\/io\/broker-process)\.js/ },
-    {
-      name: 'core',
-      test: /packages\/(?:(?:base|config|protocol|log)\/dist|tls\/dist\/(?!forge|jks|pkcs12)|metadata\/dist\/acls)|\/(?:collect-garbage|collection-pacer|node-ports)\.js/
-    },
-    // What a process needs that starts brokers and is none.
-    {
-      name: 'host',
-      test: /packages\/(?:server\/dist\/(?:config|host|io\/(?:admin-http|open-log|read-config|start-admin)|node\/(?:admin-answers|listen-problem|log-dir-settings))|broker\/dist\/network\/log-limiter)/
-    },
-    { name: 'operator', test: /packages\/cli\/dist\/(?!program\/|index\.js)/ },
-    // Shared by the command and by applications.
-    { name: 'broker', test: /packages\/server\/dist\/(?:node\/start-node|run-broker)\.js/ }
-  ]
+  cli: compiled('server/dist/cli.js'),
+  ...libraries('.js'),
+  // Loaded by threads of their own: packages/server/src/io/worker-thread.ts.
+  'batch-worker': compiled('server/dist/io/batch-worker.js'),
+  'compaction-worker': compiled('server/dist/io/compaction-worker.js'),
+  'record-worker': compiled('console-api/dist/records/io/record-worker.js'),
+  'schema-worker': compiled('schemas/dist/io/schema-worker.js'),
+  'survey-worker': compiled('server/dist/io/survey-worker.js')
 })
-// Brokers inside a test have no gRPC, no LevelDB and no Prometheus: with a copy of the rest it loads in half the time. What
-// an ES module imports is searched for exports first, which takes long in a large file: they are in a small one.
-await merge({ input: { testing }, plugins: [withoutTls, sharedRe2js], groups: [{ name: 'test-cluster', test: /./ }] })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
 // As old as what it was made of: a build that ran meanwhile is newer.
@@ -100,16 +64,18 @@ function moveUnless(code, from, to) {
 }
 
 /** Merges what the files of `input` load, into as many files as there are groups and inputs. */
-async function merge({ input, plugins, groups }) {
+async function merge(input) {
   const bundle = await rolldown({
     cwd: root,
     input,
     platform: 'node',
+    // Else a constant that two files share, such as the version, becomes a file of its own.
+    optimization: { inlineConst: { mode: 'all' } },
     // Modules of the packages do nothing but declare: those of which nothing is used are left out.
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
-      ...plugins,
+      licenses('licenses.txt'),
       { name: 'maps-of-the-compiler', load: withMap }
     ]
   })

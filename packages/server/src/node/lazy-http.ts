@@ -4,7 +4,9 @@ import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http
 import type { PeerHandlers } from '@gregor/rpc'
 
 /** What the parts of a node contribute to HTTP. */
-export type HttpParts = Pick<HttpServiceOptions, 'node' | 'broker' | 'whyNotServing' | 'openRelay'>
+export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay'> {
+  readonly node: Omit<HttpServiceOptions['node'], 'version'>
+}
 
 export interface OpenHttp {
   readonly service: HttpService

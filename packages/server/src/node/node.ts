@@ -25,7 +25,6 @@ import { internalTopics, type MetadataDelta, type MetadataRecord, supportedFeatu
 import { ReplicaManager } from '@gregor/replication'
 import { FailureDetector, PeerPool, type PeerServer, type Peers } from '@gregor/rpc'
 import type { NodeConfig } from '../config/node-config.ts'
-import { version } from '../version.ts'
 import { BrokerRequests } from './broker-requests.ts'
 import { type FolderIdentity, readFolderIdentities, storageIdOf, writeFolderIdentity } from './meta-properties.ts'
 import { type MetadataLog, openMetadataLog } from './metadata-log.ts'
@@ -456,7 +455,7 @@ class Node {
     return {
       node: {
         nodeId,
-        version,
+
         config,
         metadata,
         brokers: this.#brokerRequests!,

@@ -119,6 +119,15 @@ describe('what the gregor command loads', () => {
     expect(packagesOf(run).filter((name) => !/snappy|lz4|crc32/.test(name))).toEqual([])
   })
 
+  test.each(['testing', 'schema-worker'])('%s: neither gRPC nor what else only a server needs', (entry) => {
+    const loaded = new Set([entry])
+    for (const name of loaded) {
+      const text = readFileSync(join(repository, 'dist', `${name}.cjs`), 'utf8')
+      for (const [, other] of text.matchAll(/^(?:const \S+ = )?require\("\.\/(.+)\.cjs"\)/gm)) loaded.add(other!)
+    }
+    expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
+  })
+
   test('a server without the merged code: of protobufjs the reader, and no colours for logs', () => {
     const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toContain('cannot start')

@@ -6,6 +6,7 @@ import { openFilesLimit } from '../../io/open-files-limit.ts'
 import type { NodeTls } from '../../io/open-tls.ts'
 import type { HttpParts, OpenHttp } from '../../node/lazy-http.ts'
 import { httpConnectionsMax } from '../../node/plan-descriptors.ts'
+import { version } from '../../version.ts'
 import type { Wiring } from '../wiring.ts'
 
 interface Surroundings extends Omit<Wiring, 'http'> {
@@ -25,6 +26,7 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
   }))
   const service: HttpService = new HttpService({
     ...parts,
+    node: { ...parts.node, version },
     listeners: await Promise.all(listeners),
     streamsMax: Math.min(streamsMax, Math.floor(httpConnectionsMax(openFilesLimit()) / 2)),
     // A broker that only serves Kafka requests for others needs none of them.
