@@ -30,9 +30,6 @@ export const groups = [
   { name: 'node', test: compiled('server/node/node.js', 'broker/io/kafka-listener', 'rpc/(?:generated|raft-codec)') },
   // Shared by the command and by applications.
   { name: 'broker', test: compiled('server/(?:node/start-node|run-broker)') },
-  // Brokers load these at their first use.
-  { name: 'http', test: compiled('http/', 'server/http/io/open-http') },
-  { name: 'registry', test: compiled('registry/') },
   // What an ES module imports is searched for exports first, which takes long in a large file: they stay in a small one.
   { name: 'test-cluster', test: compiled('testing/(?!index)') }
 ]

@@ -49,7 +49,8 @@ function checkHost(host: string, node: Settings): void {
 
 function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Settings): boolean {
   if (site === 'cross-site' || site === 'same-site') return true
-  if (origin === undefined) return false
+  // Where the browser says so itself, it does not matter what a proxy has made of the host.
+  if (origin === undefined || site === 'same-origin') return false
   const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
   return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))
 }

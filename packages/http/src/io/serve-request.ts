@@ -66,6 +66,8 @@ async function send({ status, headers, body }: Answer, target: Target): Promise<
     response.setHeader('content-length', bytes.length)
     await write(bytes, target)
   }
+  // A client that reads no more must not keep the connection of a request that was ended.
+  if (target.signal.aborted && response.writableLength > 0) response.setTimeout(stalledMs)
   response.end()
 }
 

@@ -28,6 +28,7 @@ test.each([
   [{ origin: 'https://proxy.example:8443' }, 403],
   [{ origin: 'http://localhost:3000' }, 403],
   [{ origin: 'https://other.example', authorization: 'Basic YTpi' }, 403],
+  [{ origin: 'https://unnamed-proxy.example', 'sec-fetch-site': 'same-origin' }, 200],
   [{ origin: 'null' }, 403],
   [{ 'sec-fetch-site': 'same-site' }, 403],
   [{ 'sec-fetch-site': 'cross-site' }, 403]

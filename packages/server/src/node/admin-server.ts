@@ -1,3 +1,4 @@
+import { asError } from '@gregor/base'
 import type { LogLimiter } from '@gregor/broker'
 import type { NodeExchange } from '@gregor/http/server'
 import { clientPortsOf } from '../config/http-config.ts'
@@ -25,7 +26,7 @@ export function createAdminServer(options: {
       return onlyAdminPaths('This node is a controller: ask a broker for the console, records and schemas')
     const node = options.node()
     if (node === undefined) return refusal(503, 'This broker is opening its logs. Try again, or ask another broker.')
-    return node.serveHttp(exchange)
+    return node.serveHttp(exchange).catch((error: unknown) => refusal(503, asError(error).message))
   }
   return new AdminHttp({
     ...options,

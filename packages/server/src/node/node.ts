@@ -455,7 +455,6 @@ class Node {
     return {
       node: {
         nodeId,
-
         config,
         metadata,
         brokers: this.#brokerRequests!,
