@@ -48,6 +48,7 @@ export class Cookies {
     return `gregor-${metadata.image.clusterId}${scramSecret(metadata.image) === undefined ? `-${nodeId}` : ''}`
   }
 
+  /** The secret also makes the salts of unknown users, which strangers see. Those are of texts that begin with "SCRAM". */
   #sign(claim: string, version: string): Buffer {
     const secret = scramSecret(this.#ports.metadata.image) ?? this.#ownSecret
     return createHmac('sha256', secret)
