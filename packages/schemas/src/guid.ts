@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto'
 
+const MARK = '\x01'
+/** What counts of metadata and rules, in this order. */
+const METADATA_KEYS = ['tags', 'properties', 'sensitive']
+const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules']
+const RULE_KEYS = ['name', 'doc', 'kind', 'mode', 'type', 'tags', 'params', 'expr', 'onSuccess', 'onFailure']
+
+type Members = Record<string, unknown>
+
 export interface GuidParts {
   /** As it is stored. */
   readonly text: string
@@ -16,10 +24,32 @@ export function schemaGuid({ text, references = [], metadata, ruleSet }: GuidPar
     int32.writeInt32BE(version | 0)
     hash.update(name).update(subject).update(int32)
   }
-  for (const part of [metadata, ruleSet]) {
-    if (part !== undefined && part !== null) hash.update(Uint8Array.of(1)).update(JSON.stringify(part))
+  if (isMembers(metadata)) hash.update(MARK + textOf(metadata, METADATA_KEYS))
+  if (isMembers(ruleSet)) {
+    const rules = RULE_LISTS.flatMap((list) => ruleSet[list]).filter(isMembers)
+    hash.update(MARK + rules.map(textOfRule).join(''))
   }
   return guidOfBytes(hash.digest())
+}
+
+const isMembers = (value: unknown): value is Members => typeof value === 'object' && value !== null
+const textOf = (members: Members, keys: readonly string[]): string => keys.map((key) => joined(members[key])).join('')
+const textOfRule = (rule: Members): string =>
+  textOf({ kind: 'TRANSFORM', mode: 'WRITEREAD', ...rule }, RULE_KEYS) + (rule['disabled'] === true ? MARK : '')
+
+/** All strings of a value, with sets and maps in order. The deepest that metadata has is a map of sets. */
+function joined(value: unknown, depth = 0): string {
+  if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return String(value)
+  if (!isMembers(value) || depth === 2) return ''
+  if (Array.isArray(value))
+    return value
+      .map((item) => joined(item, depth + 1))
+      .sort()
+      .join('')
+  return Object.keys(value)
+    .sort()
+    .map((key) => key + joined(value[key], depth + 1))
+    .join('')
 }
 
 export const guidOfBytes = (bytes: Uint8Array): string =>

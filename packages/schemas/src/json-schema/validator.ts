@@ -15,6 +15,8 @@ const regExp = Object.assign(
 export function compileValidator(root: Shape): (json: Json) => void {
   const ajv = new Ajv2020({
     strict: false,
+    // Without it, the code nests once for each property, and wide objects overflow the stack.
+    allErrors: true,
     meta: false,
     validateSchema: false,
     logger: false,

@@ -26,7 +26,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
       return refusing('payload', `The data does not fit ${name}`, () => {
         const type = root.lookupType(`.${name}`)
         return JSON.stringify(
-          completed(type, protojson.toJson(type, type.decode(bytes)), new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON))
+          completed(type, toJson(type, type.decode(bytes)), new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON))
         )
       })
     },
@@ -52,6 +52,15 @@ function compile({ file, imported, symbols }: ProtoSchema): Root {
     return descriptors.FileDescriptorProto.decode(encodeDescriptor(toDescriptor(own, symbols)))
   })
   return protobufjs.Root.fromDescriptor({ file: files } as never)
+}
+
+/** An `Any` of an unknown type has no JSON form, nor has a time out of range. Then well-known types show their fields. */
+function toJson(type: Type, message: protobufjs.Message): unknown {
+  try {
+    return protojson.toJson(type, message)
+  } catch {
+    return type.toObject(message, { longs: String, enums: String, bytes: String, json: true })
+  }
 }
 
 function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {

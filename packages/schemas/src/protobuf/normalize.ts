@@ -67,13 +67,26 @@ function sortOptions(owner: Pick<Declaration, 'options'>): void {
   owner.options = sorted(owner.options)
 }
 
-const sorted = (options: readonly Option[]): Option[] =>
-  sortedBy(options, ({ name }) => name.replace('(', '')).map(({ name, value }) => ({ name, value: sortedValue(value) }))
-
-function sortedValue(value: OptionValue): OptionValue {
-  if ('items' in value) return { items: value.items.map(sortedValue) }
-  return 'members' in value ? { members: sorted(value.members) } : value
+/** Also gives one form to what can be written in two: a list becomes repeated names, and `(a).b = 1` a message. */
+function sorted(options: readonly Option[]): Option[] {
+  const whole: Option[] = []
+  const parts = new Map<string, Option[]>()
+  for (const { name, value } of options) {
+    const [, extension, rest] = /^(\(.*?\))\.(\w+)$/.exec(name) ?? []
+    if (extension === undefined)
+      for (const item of 'items' in value ? value.items : [value]) whole.push({ name, value: item })
+    else if (parts.has(extension)) parts.get(extension)!.push({ name: rest!, value })
+    else parts.set(extension, [{ name: rest!, value }])
+  }
+  for (const [name, members] of parts) whole.push({ name, value: { members } })
+  return sortedBy(whole, ({ name }) => name.replace('(', '')).map(({ name, value }) => ({
+    name,
+    value: sortedValue(value)
+  }))
 }
+
+const sortedValue = (value: OptionValue): OptionValue =>
+  'members' in value ? { members: sorted(value.members) } : value
 
 const byNumber = <Member extends { number: number }>(members: readonly Member[]): Member[] =>
   sortedBy(members, ({ number }) => number)

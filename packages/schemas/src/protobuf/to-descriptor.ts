@@ -17,6 +17,7 @@ import {
   type Field,
   fieldTypes,
   isEdition,
+  jsonNameOf,
   labels,
   type Message,
   messagesOf,
@@ -116,7 +117,7 @@ class Describer {
       type: fieldTypes.indexOf(field.group === undefined ? type : 'group') + 1,
       typeName: kind === 'scalar' ? undefined : `.${name}`,
       defaultValue: defaultOf(field),
-      jsonName: optionText(field, 'json_name'),
+      jsonName: optionText(field, 'json_name') ?? jsonNameOf(field.name),
       proto3Optional: (this.#file.syntax === 'proto3' && field.label === 'optional') || undefined
     }
   }

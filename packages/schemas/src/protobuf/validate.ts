@@ -11,6 +11,7 @@ import {
   FIELD_NUMBER_MAX,
   fieldsOf,
   isEdition,
+  isMapEntry,
   type Message,
   messagesOf,
   optionText,
@@ -82,6 +83,9 @@ function faultOfLabel({ label, oneof, keyType }: Field, syntax: string): string 
 function validateMessage(name: string, message: Message): void {
   const twice = firstRepeated(message.fields, ({ number }) => number)
   if (twice !== undefined) invalid(`The message ${name} has two fields with the number ${twice.number}.`)
+  if (isMapEntry(message) && message.fields.map((field) => field.name + field.number).join() !== 'key1,value2') {
+    invalid(`The map entry ${name} must have the fields key = 1 and value = 2.`)
+  }
   const used = new Set(message.fields.map(({ oneof }) => oneof))
   const empty = message.oneofs.find((oneof) => !used.has(oneof.name))
   if (empty !== undefined) invalid(`The oneof ${name}.${empty.name} needs a field.`)

@@ -1,0 +1,70 @@
+import { describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { avro, codecOf, faultOf, record, runs, valueOf } from '../support.ts'
+import { avscType, samples } from './arbitrary.ts'
+
+const order = codecOf(
+  avro(
+    record([
+      { name: 'id', type: 'long' },
+      { name: 'tags', type: ['null', { type: 'array', items: 'string' }], default: null }
+    ])
+  )
+)
+const decode = (schema: unknown, hex: string) => codecOf(avro(schema)).decode({ bytes: Buffer.from(hex, 'hex') })
+
+describe('payloads of Avro', () => {
+  test('are the same bytes as those of avsc', () => {
+    fc.assert(
+      fc.property(samples(), ({ schema, value }) => {
+        const [codec, type, text] = [codecOf(avro(JSON.stringify(schema))), avscType(schema), JSON.stringify(value)]
+        const bytes = type.toBuffer(type.fromString(text))
+        expect(Buffer.from(valueOf(codec.encode(text)).bytes)).toEqual(bytes)
+        expect(valueOf(codec.decode({ bytes }))).toBe(text)
+      }),
+      runs(100)
+    )
+  })
+
+  test.each([
+    ['"long"', '9223372036854775807'],
+    ['"long"', '-9223372036854775808'],
+    ['"float"', '0.1'],
+    ['"double"', '"NaN"'],
+    ['{"type":"map","values":"int"}', '{"2":0,"1":0,"__proto__":0}']
+  ])('%s keeps %s', (schema, text) => {
+    const codec = codecOf(avro(schema))
+    expect(valueOf(codec.decode(valueOf(codec.encode(text))))).toBe(text)
+  })
+
+  test('unions may be plain, and defaults are filled in', () => {
+    const payload = valueOf(order.encode('{"tags":["a"],"id":1}'))
+    expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":{"array":["a"]}}')
+    expect(valueOf(order.decode(payload, { unions: 'plain' }))).toBe('{"id":1,"tags":["a"]}')
+    expect(valueOf(order.decode(valueOf(order.encode('{"id":1}'))))).toBe('{"id":1,"tags":null}')
+  })
+
+  test.each([
+    ['{}', 'The value at /id is missing, and has no default.'],
+    ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
+    ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
+    ['{"id":1,"tag":[]}', 'The value at /tag is no field of Order, which has id, tags.']
+  ])('%s does not fit', (text, message) => {
+    expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
+  })
+
+  test('reads blocks that give their size', () => {
+    expect(valueOf(decode({ type: 'array', items: 'int' }, '03040204020600'))).toBe('[1,2,3]')
+  })
+
+  test.each<[string, unknown, string]>([
+    ['ends before', '"string"', '0861'],
+    ['goes on after', '"int"', '0000'],
+    ['more than 64 bits', '"long"', 'ff'.repeat(11)],
+    ['index 2', ['null', 'int'], '04'],
+    ['larger than 16 MiB', { type: 'array', items: 'null' }, 'feffffffff0f00'],
+    ['nested deeper', record([{ name: 'a', type: 'Order' }]), '']
+  ])('refuses data: %s', (reason, schema, hex) => {
+    expect(faultOf(decode(schema, hex)).message).toContain(reason)
+  })
+})

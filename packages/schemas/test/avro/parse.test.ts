@@ -1,0 +1,59 @@
+import { describe, expect, test } from '@jest/globals'
+import { formatSchema } from '../../src/engine.ts'
+import { avro, factsOf, record, refusalOf, valueOf } from '../support.ts'
+
+const field = (type: unknown, more = {}) => record([{ name: 'a', type, ...more }])
+
+describe('Avro schemas', () => {
+  test("are stored in the form of Avro's Java library, with their numbers as written", () => {
+    const text = `{ "z": 1.10, "1": 0, "name": "shop.Order", "type": "record", "fields": [
+      { "default": 9007199254740993, "type": { "type": "long" }, "name": "id" }, { "name": "next", "type": ["shop.Order"] }] }`
+    expect(factsOf(avro(text))).toMatchObject({
+      recordName: 'shop.Order',
+      text:
+        '{"type":"record","name":"Order","namespace":"shop","fields":[' +
+        '{"name":"id","type":"long","default":9007199254740993},{"name":"next","type":["Order"]}],"z":1.10,"1":0}'
+    })
+    const normal = factsOf(avro(text), { normalize: true })
+    expect(normal.text).toMatch(/"1":0,"z":1.10}$/)
+    expect(normal.fingerprint).toBe(factsOf(avro(text)).fingerprint)
+  })
+
+  test('a doc or a default makes another schema', () => {
+    const schemas = [field('int'), field('int', { doc: 'd' }), field('int', { default: 0 })]
+    expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
+  })
+
+  test('references stay names, unless they are resolved', () => {
+    const item = record([], { name: 'Item' })
+    const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
+    expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })
+    expect(valueOf(formatSchema(referring, 'resolved'))).toBe(whole.text)
+  })
+
+  test.each<[string, unknown]>([
+    ['is not JSON', '{'],
+    ['7 is not a type', '7'],
+    ['"Item" is not defined', field('Item')],
+    ['defined twice', field(record([]))],
+    ['two fields named a', record([...field('int').fields, ...field('int').fields])],
+    ['the type int twice', ['int', 'int']],
+    ['another union', [['int']]],
+    ['lacks "items"', { type: 'array' }],
+    ['needs "size"', { type: 'fixed', name: 'F', size: -1 }],
+    ['nested deeper', '{"type":"array","items":'.repeat(20_000)]
+  ])('refuses: %s', (reason, schema) => {
+    expect(refusalOf(avro(schema))).toContain(reason)
+  })
+
+  test.each<[string, object]>([
+    ['"a-b" is not a valid name', record([], { namespace: 'a-b' })],
+    ['does not fit its type int', field('int', { default: 2 ** 31 })],
+    ['Put the type of the default first', field(['string', 'null'], { default: null })],
+    ['does not fit its type Order', field('Order', { default: {} })],
+    ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
+  ])('refuses only in a new schema: %s', (reason, schema) => {
+    expect(refusalOf(avro(schema))).toContain(reason)
+    expect(JSON.parse(factsOf(avro(schema), { stored: true }).text)).toEqual(schema)
+  })
+})

@@ -1,0 +1,31 @@
+import { describe, expect, test } from '@jest/globals'
+import { checkCompatibility } from '../src/engine.ts'
+import { compatibilityLevels, type SchemaSource } from '../src/index.ts'
+import { avro, json, valueOf } from './support.ts'
+
+function levelsThatAllow(history: readonly string[], candidate: SchemaSource): string[] {
+  const earlier = history.map((type, index) => ({ version: index + 1, schema: avro({ type }) }))
+  return compatibilityLevels.filter((level) => valueOf(checkCompatibility({ level, candidate, earlier })).compatible)
+}
+
+describe('compatibility levels', () => {
+  test.each<[string[], readonly string[]]>([
+    [[], compatibilityLevels],
+    [['int'], ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE']],
+    [['double'], ['NONE', 'FORWARD', 'FORWARD_TRANSITIVE']],
+    [
+      ['string', 'long'],
+      ['NONE', 'BACKWARD', 'FORWARD', 'FULL']
+    ],
+    [
+      ['int', 'long'],
+      ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FULL']
+    ]
+  ])('after %j, long is allowed by %j', (history, levels) => {
+    expect(levelsThatAllow(history, avro('"long"'))).toEqual(levels)
+  })
+
+  test('only NONE allows another type of schema', () => {
+    expect(levelsThatAllow(['string'], json({ type: 'string' }))).toEqual(['NONE'])
+  })
+})

@@ -1,0 +1,55 @@
+import { afterEach, describe, expect, test } from '@jest/globals'
+import { BoundedWorker, type WorkerLimits } from '../../src/io/bounded-worker.ts'
+import { faultOf, valueOf } from '../support.ts'
+
+const program = `
+  import { threadId } from 'node:worker_threads'
+  import { serveTasks } from '${new URL('../../dist/io/bounded-worker.js', import.meta.url).href}'
+  const kept = []
+  serveTasks((task) => {
+    if (task === 'throw') throw new Error('a bug')
+    while (task === 'grow') kept.push(new Array(10000).fill(0))
+    return task === 'hang' ? new Promise(() => {}) : threadId
+  })`
+
+let worker: BoundedWorker<string>
+
+function start(limits: Partial<WorkerLimits> = {}): void {
+  const entry = new URL(`data:text/javascript,${encodeURIComponent(program)}`)
+  worker = new BoundedWorker(entry, { deadlineMs: 50_000, waitMs: 50_000, idleMs: 50_000, heapMb: 24, ...limits })
+}
+
+afterEach(() => worker.close())
+
+describe('a bounded worker', () => {
+  test('a task that fills the memory or throws fails alone', async () => {
+    start()
+    const [grown, thrown, next] = [worker.ask('grow'), worker.ask('throw'), worker.ask('id')]
+    expect(faultOf(await grown).message).toContain('more than 24 MiB')
+    await expect(thrown).rejects.toMatchObject({ message: 'a bug' })
+    expect(valueOf(await next)).toBe(valueOf(await worker.ask('id')))
+  })
+
+  test('a task that has waited too long is not begun', async () => {
+    start({ deadlineMs: 50, waitMs: 20 })
+    const outcomes = await Promise.all([worker.ask('hang'), worker.ask('id')])
+    expect(faultOf(outcomes[1]).kind).toBe('busy')
+  })
+
+  test('an idle thread ends', async () => {
+    start({ idleMs: 1 })
+    const first = valueOf(await worker.ask('id'))
+    // Timers of the same length fire in order.
+    await new Promise((resolve) => setTimeout(resolve, 1))
+    expect(valueOf(await worker.ask('id'))).not.toBe(first)
+  })
+
+  test('closing answers the current task and those that wait', async () => {
+    start()
+    const [first, ...others] = ['id', 'hang', 'id'].map((task) => worker.ask(task))
+    await first
+    await new Promise(setImmediate)
+    await worker.close()
+    expect((await Promise.all(others)).map((outcome) => faultOf(outcome).kind)).toEqual(['busy', 'busy'])
+  })
+})

@@ -1,0 +1,71 @@
+import { describe, expect, test } from '@jest/globals'
+import { directions, proto, proto3, verdictOf } from '../support.ts'
+
+const holding = (fields: string) => proto3(`message M { ${fields} } message N {} enum E { Z = 0; }`)
+const [a, b] = ['int32 a = 1;', 'string b = 2;']
+
+describe('compatibility of Protobuf', () => {
+  test.each([
+    ['add a field', 'yes / yes', a, a + b],
+    ['remove a field', 'yes / yes', a + b, a],
+    ['rename a field', 'yes / yes', a, 'int32 c = 1;'],
+    ['order and comments', 'yes / yes', a + b, `${b} /* c */ ${a}`],
+    ['add a field to a oneof', 'yes / no', `oneof o { ${a} }`, `oneof o { ${a + b} }`],
+    ['one field into a new oneof', 'yes / yes', a, `oneof o { ${a} }`],
+    ['several into a new oneof', 'no / yes', a + b, `oneof o { ${a + b} }`],
+    ['one into an old oneof', 'no / yes', `${a} oneof o { ${b} }`, `oneof o { ${a + b} }`],
+    ['add a message', 'yes / no', '', 'message I {}'],
+    ['remove a message', 'no / yes', 'message I {}', ''],
+    ['add an enum', 'yes / yes', '', 'enum F { X = 0; }'],
+    ['add an enum value', 'yes / yes', 'enum F { X = 0; }', 'enum F { X = 0; Y = 1; }'],
+    ['remove an enum value', 'yes / yes', 'enum F { X = 0; Y = 1; }', 'enum F { X = 0; }'],
+    ['remove a map', 'yes / yes', 'map<string, N> a = 1;', '']
+  ])('%s: %s', (_, expected, old, candidate) => {
+    expect(directions(holding(old), holding(candidate))).toBe(expected)
+  })
+
+  test.each([
+    ['int32', 'uint64', 'yes / yes'],
+    ['bool', 'E', 'yes / yes'],
+    ['sint32', 'sint64', 'yes / yes'],
+    ['string', 'bytes', 'yes / yes'],
+    ['fixed32', 'sfixed32', 'yes / yes'],
+    ['fixed64', 'sfixed64', 'yes / yes'],
+    ['int32', 'sint32', 'no / no'],
+    ['int64', 'double', 'no / no'],
+    ['M', '.M', 'yes / yes'],
+    ['M', 'N', 'no / no'],
+    ['N', 'bytes', 'no / no'],
+    ['map<string, int32>', 'map<string, int64>', 'yes / yes'],
+    ['map<string, int32>', 'map<string, N>', 'no / no'],
+    ['optional int32', 'repeated int32', 'no / no'],
+    ['optional string', 'repeated string', 'yes / yes']
+  ])('%s to %s: %s', (old, candidate, expected) => {
+    expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
+  })
+
+  test('a required field cannot come or go, and the package cannot change', () => {
+    expect(directions(proto('message M {}'), proto(`message M { required ${a} }`))).toBe('no / no')
+    expect(directions(proto3('package a;'), proto3('package b;'))).toBe('no / no')
+  })
+
+  test('a change in an imported message counts', () => {
+    const using = (type: string) =>
+      proto3('import "i.proto"; message M { I i = 1; }', { 'i.proto': `message I { optional ${type} a = 1; }` })
+    expect(verdictOf(using('int32'), using('string'), 'FULL').messages).toEqual([
+      expect.stringMatching(/^The field I.a is int32 in version 1 and string in the new schema. Keep its type/)
+    ])
+  })
+
+  test.each([
+    ['repeated int32 a = 1;', 'encoded differently'],
+    ['int32 a = 2;', 'values get lost'],
+    ['int32 c = 1;', 'JSON forms differ']
+  ])('%s passes with a warning', (field, warning) => {
+    expect(verdictOf(holding(a), holding(field))).toEqual({
+      compatible: true,
+      messages: [],
+      warnings: [expect.stringContaining(warning)]
+    })
+  })
+})
