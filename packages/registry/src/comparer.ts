@@ -3,9 +3,11 @@ import type { Outcome, SchemaFacts, SchemaService, Verdict } from '@gregor/schem
 import { errors } from './core/errors.ts'
 import { configInForce } from './core/queries.ts'
 import { pinnedReferences, type Placed, referencesText, sourceOf } from './core/references.ts'
-import type { Proposal } from './core/registering.ts'
+import { possibleTwins, type Proposal } from './core/registering.ts'
 import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
+import { contextOf } from './core/subject.ts'
+import { FingerprintIndex, schemasAtOnce } from './fingerprint-index.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
@@ -16,14 +18,12 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/** Stored schemas that go to the thread together. */
-const atOnce = 16
-
 /** Answers what the core cannot, because it takes a parser. A stored schema is parsed when it is first compared. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
   readonly #normalized = new WeakMap<Version, Facts | undefined>()
+  readonly #indexes = new WeakMap<RegistryState, FingerprintIndex>()
 
   constructor(formats: SchemaService) {
     this.#formats = formats
@@ -68,6 +68,18 @@ export class Comparer {
     return undefined
   }
 
+  /** The same schema in any subject of the context. An import looks only at the id that it brings. */
+  async findTwin(state: RegistryState, parsed: Parsed): Promise<Version | undefined> {
+    const { proposal, facts } = parsed
+    const index =
+      this.#indexes.get(state) ??
+      new FingerprintIndex(state, async (version) => (await this.factsOf(state, version))?.fingerprint)
+    this.#indexes.set(state, index)
+    const ids =
+      proposal.id === undefined ? await index.idsOf(contextOf(proposal.subject), facts.fingerprint) : [proposal.id]
+    return this.findSame(state, parsed, possibleTwins(state, proposal, ids))
+  }
+
   /** Undefined for a schema that cannot be read. Another registry may have stored one, and it must not block the others. */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
@@ -109,7 +121,7 @@ export function valueOf<Value>(outcome: Outcome<Value>): Value {
 }
 
 function slices<Item>(items: readonly Item[]): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / atOnce) }, (_, at) =>
-    items.slice(at * atOnce, (at + 1) * atOnce)
+  return Array.from({ length: Math.ceil(items.length / schemasAtOnce) }, (_, at) =>
+    items.slice(at * schemasAtOnce, (at + 1) * schemasAtOnce)
   )
 }

@@ -11,7 +11,6 @@ import {
   comparedVersions,
   contractFor,
   possibleMatches,
-  possibleTwins,
   type Proposal,
   withSchema
 } from './core/registering.ts'
@@ -57,7 +56,7 @@ export async function register(setting: Setting, submission: Submission): Promis
     const verdict = await comparer.judge(state, proposal, comparedVersions(state, proposal))
     if (!verdict.compatible) throw errors.incompatible(proposal.subject, verdict.messages)
   }
-  return addVersion(state, proposal, await comparer.findSame(state, parsed, possibleTwins(state, proposal)))
+  return addVersion(state, proposal, await comparer.findTwin(state, parsed))
 }
 
 export async function lookUp(

@@ -18,7 +18,7 @@ export interface SkimmedRecord {
 }
 
 /** Moves past one record without making anything of its key, value and headers. */
-export function skimRecord(reader: Reader): SkimmedRecord {
+export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord {
   const start = reader.position
   const length = readVarint(reader)
   const end = reader.position + length
@@ -31,7 +31,7 @@ export function skimRecord(reader: Reader): SkimmedRecord {
   const valueBytes = skipBytes(reader, -1)
   const valueStart = reader.position - Math.max(valueBytes, 0)
   const headers = readVarint(reader)
-  if (headers < 0) throw malformed(`it has ${headers} headers`)
+  if (headers < 0 || headers > headersMax) throw malformed(`it has ${headers} headers`)
   for (let left = headers; left > 0; left--) {
     skipBytes(reader, 0)
     skipBytes(reader, -1)

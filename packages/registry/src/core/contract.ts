@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { errors } from './errors.ts'
 import { canonicalText, type Fields, objectIn, objectsIn, present, textIn } from './fields.ts'
 
@@ -32,14 +33,29 @@ const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] =
 
 export const propertiesOf = ({ metadata }: Contract): Fields => objectIn(metadata ?? {}, 'properties') ?? {}
 
-export const namesVersion = (contract: Contract): boolean => propertiesOf(contract)[versionProperty] !== undefined
+export const namedVersion = (contract: Contract): unknown => propertiesOf(contract)[versionProperty]
 
 export function withVersion(contract: Contract, version: number | undefined): Contract {
   const properties = { ...propertiesOf(contract), [versionProperty]: version?.toString() }
   return { metadata: { ...contract.metadata, properties }, ruleSet: contract.ruleSet }
 }
 
-export const contractText = ({ metadata, ruleSet }: Contract): string => canonicalText({ metadata, ruleSet })
+const digests = new WeakMap<Contract, string>()
+
+/** Equal for contracts that differ at most in the version that they name. Each lookup needs those of a whole subject. */
+export function contractDigest(contract: Contract): string {
+  if (!digests.has(contract)) digests.set(contract, hash('sha256', canonicalText(withVersion(contract, undefined))))
+  return digests.get(contract)!
+}
+
+export const isSameContract = (a: Contract, b: Contract): boolean =>
+  contractDigest(a) === contractDigest(b) && namedVersion(a) === namedVersion(b)
+
+/** Metadata, rules and references are compared on the event loop, so new ones must be small. */
+export function requireSmall(fields: object): void {
+  if (JSON.stringify(fields).length <= 128 * 1024) return
+  throw errors.tooLarge('Metadata, rules and the list of references can have up to 128 KiB together.')
+}
 
 /** Where both have a tag, property or rule of the same name, `over` wins. */
 export function mergeContracts(under: Contract, over: Contract): Contract {

@@ -1,5 +1,13 @@
 import { isImport } from './config.ts'
-import { type Contract, contractText, mergeContracts, namesVersion, propertiesOf, withVersion } from './contract.ts'
+import {
+  type Contract,
+  contractDigest,
+  isSameContract,
+  mergeContracts,
+  namedVersion,
+  propertiesOf,
+  withVersion
+} from './contract.ts'
 import type { Decision } from './decision.ts'
 import { errors } from './errors.ts'
 import { int32Max } from './fields.ts'
@@ -8,7 +16,7 @@ import { type Entry, versionEntry } from './records.ts'
 import { type Placed, referencesText, targetOf } from './references.ts'
 import { type Draft, guidOf, isLive, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
-import { contextOf, scopeOfContext } from './subject.ts'
+import { contextOf } from './subject.ts'
 
 /** The rules of registering. They never parse a schema: the caller tells them which texts mean the same. */
 
@@ -42,7 +50,7 @@ export function contractFor(state: RegistryState, proposal: Proposal): Contract 
     metadata: metadata ?? latest?.metadata,
     ruleSet: ruleSet ?? latest?.ruleSet
   })
-  const isNumbered = proposal.version !== undefined || namesVersion(contract)
+  const isNumbered = proposal.version !== undefined || namedVersion(contract) !== undefined
   return isNumbered ? withVersion(contract, nextVersion(state, subject)) : contract
 }
 
@@ -66,20 +74,19 @@ export function possibleMatches(
   const versions = (deleted ? [...live, ...all.filter((version) => version.deleted)] : live).filter(
     (version) => isLookup || (version.id === (id ?? version.id) && version.version === (number ?? version.version))
   )
-  const textOf = (contract: Contract): string =>
-    contractText(namesVersion(proposal) ? contract : withVersion(contract, undefined))
   const asSent = isLookup ? proposal : configured(state, subject, proposal)
-  const contracts = new Set([asSent, contractFor(state, proposal)].map(textOf))
-  return [...contracts].flatMap((text) => versions.filter((version) => textOf(version) === text))
+  const numbered = versions.filter(
+    (version) => namedVersion(version) === (namedVersion(proposal) ?? namedVersion(version))
+  )
+  const digests = new Set([asSent, contractFor(state, proposal)].map(contractDigest))
+  return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/** The versions whose id a new version takes, provided that their texts mean the same. */
-export function possibleTwins(state: RegistryState, proposal: Proposal): Version[] {
-  const context = contextOf(proposal.subject)
-  const versions =
-    proposal.id === undefined ? state.versionsIn(scopeOfContext(context)) : state.withId(context, proposal.id)
-  const [references, contract] = [referencesText(proposal), contractText(proposal)]
-  return versions.filter((version) => referencesText(version) === references && contractText(version) === contract)
+/** For each of `ids` that a new version can take, a version that has it. Their texts must mean the same too. */
+export function possibleTwins(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
+  const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
+  const references = referencesText(proposal)
+  return versions.filter((version) => referencesText(version) === references && isSameContract(version, proposal))
 }
 
 /** The versions that a new one must be compatible with, oldest first. */

@@ -1,4 +1,5 @@
 import type { Config, Mode } from './config.ts'
+import { requireSmall } from './contract.ts'
 import type { Decision } from './decision.ts'
 import { purge } from './deleting.ts'
 import { errors } from './errors.ts'
@@ -17,6 +18,7 @@ export function setConfig(
   { scope, config }: Scoped & { readonly config: Config }
 ): Decision<null> {
   requireWritable(state, scope)
+  requireSmall(config)
   return {
     entries: [{ type: 'CONFIG', subject: scope, value: { ...state.configs.get(scope), ...config } }],
     answer: null

@@ -10,6 +10,11 @@ export interface LoggedRecord extends StoreRecord {
   readonly timestamp: number
 }
 
+interface ContextId {
+  readonly context: string
+  readonly id: number
+}
+
 /** About what the objects and indexes of one record take, besides its text. */
 const overheadBytes = 1500
 
@@ -26,6 +31,7 @@ export class RegistryState {
   readonly #contexts = new Set<string>()
   readonly #highestIds = new Map<string, number>()
   readonly #notedIds = new Map<string, number>()
+  readonly #arrivals: ContextId[] = []
   /** For our spelling of a key, the others that the topic has. */
   readonly #foreignKeys = new Map<string, Set<string>>()
   readonly #sizes = new Map<string, number>()
@@ -48,6 +54,11 @@ export class RegistryState {
   /** The highest ids that have a record of their own. */
   get notedIds(): ReadonlyMap<string, number> {
     return this.#notedIds
+  }
+
+  /** The ids in the order in which they got their schemas. It only grows, so an index can go on where it stopped. */
+  get arrivals(): readonly ContextId[] {
+    return this.#arrivals
   }
 
   /** About how much memory it takes. */
@@ -175,8 +186,10 @@ export class RegistryState {
   #replace(before: Version | undefined, after: Version | undefined): void {
     for (const index of [this.#bySubject, this.#byId, this.#byGuid, this.#byReference]) index.replace(before, after)
     if (after === undefined) return
-    this.#contexts.add(contextOf(after.subject))
-    this.#noteId(contextOf(after.subject), after.id)
+    const context = contextOf(after.subject)
+    this.#contexts.add(context)
+    this.#noteId(context, after.id)
+    if (this.ownerOfId(after) === after) this.#arrivals.push({ context, id: after.id })
   }
 
   #noteId(context: string, id: number): void {

@@ -109,5 +109,6 @@ export class StoreReader {
       if (copy !== this.#copy && count++ % recordsPerTurn === 0) await nextTurn(this.#ports)
     }
     copy.next = next
+    await nextTurn(this.#ports)
   }
 }

@@ -21,7 +21,7 @@ interface Ports {
   readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
 }
 
-const recordsPerTurn = 2000
+const bytesPerTurn = 64 * 1024
 /** The search ends when it has found this many records at fault. */
 const namedMax = 1000
 /** Batches that are unpacked at a time. Each can be far larger than its request. */
@@ -72,9 +72,13 @@ export class RecordChecker {
     const judges = new Map<number | string | undefined, Judge>()
     const found: RecordError[] = []
     let count = 0
+    let turnStart = 0
     for (const record of recordsIn(batch)) {
       const batchIndex = count++
-      if (count % recordsPerTurn === 0) await nextTurn(this.#ports)
+      if (record.start - turnStart > bytesPerTurn) {
+        turnStart = record.start
+        await nextTurn(this.#ports)
+      }
       const claim = claimOf(batch, record, rule.field)
       if (claim === undefined) continue
       const { tag } = claim

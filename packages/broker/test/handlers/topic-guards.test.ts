@@ -1,0 +1,101 @@
+import { expect, jest, test } from '@jest/globals'
+import { ConfigResourceType } from '@gregor/config'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
+import type { CheckSchemas } from '../../src/ports.ts'
+import { Harness, type HarnessOptions } from '../support/harness.ts'
+import { batchOf } from '../support/records.ts'
+
+function setUp(options: HarnessOptions = {}) {
+  const checkSchemas = jest.fn<CheckSchemas>().mockResolvedValue(undefined)
+  const harness = new Harness({ ...options, ports: { checkSchemas } })
+  const guarded = harness.cluster.addTopic({ name: 'guarded', leaders: [1] })
+  const open = harness.cluster.addTopic({ name: 'open', leaders: [1] })
+  const set = (key: string, value = 'true') =>
+    harness.cluster.setConfig(ConfigResourceType.topic, 'guarded', key, value)
+  const produce = async (...topicIds: string[]) => {
+    const topicData = topicIds.map((topicId) => ({ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }))
+    const { responses } = await harness.call(ProduceApi, 13, { acks: -1, timeoutMs: 1000, topicData })
+    return responses.flatMap(({ partitionResponses }) => partitionResponses)
+  }
+  return { harness, checkSchemas, guarded, open, set, produce }
+}
+
+test('confluent.value.schema.validation: only the batches of that topic are checked and refused', async () => {
+  const { harness, checkSchemas, guarded, open, set, produce } = setUp()
+  await produce(guarded)
+  set('confluent.value.schema.validation')
+  checkSchemas.mockResolvedValue({
+    code: ErrorCode.INVALID_RECORD,
+    message: 'all',
+    recordErrors: [{ batchIndex: 0, message: 'one' }]
+  })
+  expect(await produce(guarded, open)).toMatchObject([
+    { errorCode: 87, errorMessage: 'all', recordErrors: [{ batchIndex: 0, batchIndexErrorMessage: 'one' }] },
+    { errorCode: 0 }
+  ])
+  expect(checkSchemas).toHaveBeenCalledTimes(1)
+  expect(harness.replicas.appends[1]!.entries).toMatchObject([{ topicId: open }])
+})
+
+test('confluent.key.schema.validation, confluent.key.subject.name.strategy, confluent.value.subject.name.strategy: each field has its rule', async () => {
+  const { checkSchemas, guarded, set, produce } = setUp()
+  const rules = [
+    { topic: 'guarded', field: 'key', strategy: 'One' },
+    { topic: 'guarded', field: 'value', strategy: 'Other' }
+  ]
+  for (const { field, strategy } of rules) {
+    set(`confluent.${field}.schema.validation`)
+    set(`confluent.${field}.subject.name.strategy`, strategy)
+  }
+  await produce(guarded)
+  expect(checkSchemas.mock.calls[0]![1]).toEqual(rules)
+})
+
+test('a batch whose check takes long is not overtaken', async () => {
+  const { checkSchemas, guarded, set, produce } = setUp()
+  set('confluent.value.schema.validation')
+  checkSchemas.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve(undefined))))
+  expect(await Promise.all([produce(guarded), produce(guarded)])).toMatchObject([
+    [{ baseOffset: 0 }],
+    [{ baseOffset: 1 }]
+  ])
+})
+
+test('a batch that cannot be checked is to be sent again', async () => {
+  const { harness, checkSchemas, guarded, set, produce } = setUp()
+  set('confluent.value.schema.validation')
+  checkSchemas.mockRejectedValue(new Error('no leader'))
+  const postpone = jest.spyOn(harness.replicas, 'postpone')
+  const [answer] = await produce(guarded)
+  expect(errorInfo(answer!.errorCode).retriable).toBe(true)
+  expect(postpone).toHaveBeenCalledTimes(1)
+  expect(harness.replicas.appends).toEqual([])
+})
+
+test.each([
+  ['User:root', ErrorCode.NONE],
+  ['User:other', ErrorCode.TOPIC_AUTHORIZATION_FAILED]
+])('gregor.protected: %s gets code %i for writing and deleting', async (principal, errorCode) => {
+  for (const version of [5, 6]) {
+    const { harness, guarded, open, set, produce } = setUp({ principal, config: { 'super.users': 'User:root' } })
+    set('gregor.protected')
+    expect(await produce(open, guarded)).toMatchObject([{ errorCode: 0 }, { errorCode }])
+    const named =
+      version === 5
+        ? { topicNames: ['open', 'guarded'], topics: [] }
+        : { topicNames: [], topics: [open, guarded].map((topicId) => ({ name: null, topicId })) }
+    const passing = errorCode === ErrorCode.NONE ? ['open', 'guarded'] : ['open']
+    harness.controller.answers.set(DeleteTopicsApi.key, {
+      responses: passing.map((name) => ({ name, topicId: open, errorCode: 0 }))
+    })
+    for (const topicId of [open, guarded]) setImmediate(() => harness.cluster.removeTopic(topicId))
+    const { responses } = await harness.call(DeleteTopicsApi, version, { ...named, timeoutMs: 0 })
+    expect(harness.controller.forwarded[0]!.request).toHaveProperty(
+      [version === 5 ? 'topicNames' : 'topics', 'length'],
+      passing.length
+    )
+    expect(responses).toMatchObject([{ errorCode: 0 }, { errorCode }])
+  }
+})

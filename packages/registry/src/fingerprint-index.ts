@@ -1,0 +1,38 @@
+import type { Version } from './core/schema.ts'
+import type { RegistryState } from './core/state.ts'
+import { contextOf } from './core/subject.ts'
+
+/** Stored schemas that go to the thread together. */
+export const schemasAtOnce = 16
+
+/** Finds ids by the content of their schemas, so that registering takes no longer in a large registry. Only leaders need it. */
+export class FingerprintIndex {
+  readonly #state: RegistryState
+  readonly #fingerprintOf: (version: Version) => Promise<string | undefined>
+  readonly #ids = new Map<string, Set<number>>()
+  #indexed = 0
+
+  constructor(state: RegistryState, fingerprintOf: (version: Version) => Promise<string | undefined>) {
+    this.#state = state
+    this.#fingerprintOf = fingerprintOf
+  }
+
+  /** Some of them may have been deleted since. */
+  async idsOf(context: string, fingerprint: string): Promise<number[]> {
+    const { arrivals } = this.#state
+    for (let from = this.#indexed; from < arrivals.length; from = this.#indexed) {
+      const some = arrivals.slice(from, from + schemasAtOnce)
+      const owners = some.flatMap(({ context, id }) => this.#state.withId(context, id).slice(0, 1))
+      await Promise.all(owners.map((version) => this.#add(version)))
+      this.#indexed = from + some.length
+    }
+    return [...(this.#ids.get(`${context} ${fingerprint}`) ?? [])]
+  }
+
+  async #add(version: Version): Promise<void> {
+    const fingerprint = await this.#fingerprintOf(version)
+    if (fingerprint === undefined) return
+    const key = `${contextOf(version.subject)} ${fingerprint}`
+    this.#ids.set(key, (this.#ids.get(key) ?? new Set<number>()).add(version.id))
+  }
+}

@@ -1,0 +1,216 @@
+import { describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import type { StoreRecord } from '../src/core/records.ts'
+import { Registries } from './support/registries.ts'
+import { avro, referring } from './support/schemas.ts'
+
+const [a, b, c] = [avro('A'), avro('B'), avro('C')]
+const record = (key: object, value: object | null): StoreRecord => ({
+  key: JSON.stringify(key),
+  value: value && JSON.stringify(value)
+})
+
+test('records are those of Confluent, byte for byte', async () => {
+  const { ask, register, log } = new Registries()
+  await register(':.c:s', { schema: '"int"' })
+  await ask('PUT /config', { compatibility: 'FULL' })
+  await ask('PUT /mode/s', { mode: 'READONLY' })
+  await ask('DELETE /subjects/:.c:s')
+  expect(log.records.map(({ key, value }) => `${key} ${value}`)).toEqual([
+    '{"keytype":"NOOP","magic":0} null',
+    '{"keytype":"CONTEXT","tenant":"default","context":".c","magic":0} {"tenant":"default","context":".c"}',
+    '{"keytype":"SCHEMA","subject":":.c:s","version":1,"magic":1} {"subject":":.c:s","version":1,"id":1,"schema":"\\"int\\"","deleted":false}',
+    '{"keytype":"CONFIG","magic":0} {"compatibilityLevel":"FULL"}',
+    '{"keytype":"MODE","subject":"s","magic":0} {"subject":"s","mode":"READONLY"}',
+    '{"keytype":"DELETE_SUBJECT","subject":":.c:s","magic":0} {"subject":":.c:s","version":1}'
+  ])
+})
+
+test('reads and refused changes do not create the topic', async () => {
+  const { ask, register, log } = new Registries()
+  expect([await ask('GET /subjects'), await ask('DELETE /subjects/s'), await register('s', { schema: '{' })]).toEqual([
+    [],
+    40401,
+    42201
+  ])
+  expect(log.current).toBeUndefined()
+})
+
+test('a full registry takes nothing new until something is deleted', async () => {
+  const { ask, register } = Object.assign(new Registries(), { bytesMax: 10_000 })
+  const large = avro('A', 'x'.repeat(10_000))
+  expect([await register('a', large), await register('a', large), await register('b', b)]).toEqual([1, 1, 42209])
+  for (const permanent of [false, true]) await ask(`DELETE /subjects/a?permanent=${permanent}`)
+  expect(await register('b', b)).toBe(2)
+})
+
+describe('no id is given twice', () => {
+  test('when brokers are asked at once', async () => {
+    const { register } = new Registries()
+    const ids = await Promise.all([a, b, c, a, b, c].map((schema, n) => register(`s${n}`, schema, { broker: n + 1 })))
+    expect(ids.slice(3)).toEqual(ids.slice(0, 3))
+    expect(new Set(ids)).toEqual(new Set([1, 2, 3]))
+  })
+
+  test('when the leader is replaced and returns between its decision and its write', async () => {
+    const { register, log } = new Registries()
+    await register('a', a)
+    log.beforeAppend = async () => {
+      log.elect(3)
+      await register('b', b)
+      log.elect(1)
+    }
+    expect([await register('c', c), await register('b', b)]).toEqual([3, 2])
+  })
+
+  test('when a write that timed out is committed later', async () => {
+    const { register, log } = new Registries()
+    await register('a', a)
+    log.delaysNext = true
+    expect(await Promise.all([register('b', b), register('c', c)])).toEqual([2, 3])
+  })
+
+  test('and compaction changes no answer, whatever came before', async () => {
+    const step = fc.record({
+      kind: fc.constantFrom('register', 'register', 'subject', 'version', 'purge', 'elect', 'compact'),
+      subject: fc.constantFrom('s', 't'),
+      n: fc.integer({ min: 1, max: 4 }),
+      permanent: fc.boolean()
+    })
+    const property = fc.asyncProperty(fc.array(step, { minLength: 25 }), async (steps) => {
+      const registries = new Registries()
+      const { ask, register, log } = registries
+      const meanings = new Map<number, number>()
+      for (const { kind, subject, n, permanent } of steps) {
+        if (kind === 'elect') log.elect(n)
+        if (kind === 'version') await ask(`DELETE /subjects/${subject}/versions/${n}?permanent=${permanent}`)
+        if (kind === 'subject' || kind === 'purge') await ask(`DELETE /subjects/${subject}`)
+        if (kind === 'purge') await ask(`DELETE /subjects/${subject}?permanent=true`)
+        if (kind === 'register') {
+          const id = await register(subject, avro('A', `f${n}?`), { broker: n })
+          expect(meanings.get(id) ?? n).toBe(n)
+          meanings.set(id, n)
+        }
+        if (kind !== 'compact') continue
+        const lists = () => Promise.all([ask('GET /schemas'), ask('GET /schemas?deleted=true')])
+        const before = await lists()
+        registries.compactAndRestart()
+        expect(await lists()).toEqual(before)
+      }
+    })
+    await fc.assert(property, { numRuns: 15 })
+  })
+})
+
+describe('when the leader fails', () => {
+  test('known schemas are served, and nothing is said to be missing', async () => {
+    const { ask, register, log } = new Registries()
+    for (const [subject, schema] of Object.entries({ a, ':.c:b': b, ':.c:c': c })) await register(subject, schema)
+    await ask('GET /subjects')
+    await register('b', b, { broker: 1 })
+    log.isDown = true
+    expect([await ask('GET /schemas/ids/1'), await register('a', a)]).toEqual([a, 1])
+    expect([await ask('GET /schemas/ids/2'), await ask('POST /subjects/x', b), await ask('GET /subjects')]).toEqual([
+      50004, 50004, 50004
+    ])
+    expect(await ask('GET /master_available')).toEqual({ master_available: false })
+  })
+
+  test('a deletion that is in doubt is not repeated', async () => {
+    const { ask, register, log } = new Registries()
+    for (const schema of [a, avro('A', 'a?')]) await register('a', schema)
+    log.delaysNext = true
+    expect(await ask('DELETE /subjects/a/versions/latest')).toBe(50002)
+    await register('b', b)
+    expect(await ask('GET /subjects/a/versions')).toEqual([1])
+  })
+
+  test('a broker that has missed tombstones reads the topic anew', async () => {
+    const registries = new Registries()
+    const { ask, register, log } = registries
+    await register('a', a)
+    await ask('GET /subjects', null, { broker: 3 })
+    for (const permanent of [false, true]) await ask(`DELETE /subjects/a?permanent=${permanent}`)
+    log.compact()
+    registries.nowMs += 86_400_000
+    expect(await ask('GET /schemas/ids/1', null, { broker: 3 })).toBe(40403)
+  })
+})
+
+describe('a topic of another registry', () => {
+  const stored = (subject: string, id: number, content: object, key: object = {}): StoreRecord =>
+    record(
+      { keytype: 'SCHEMA', subject, version: 1, magic: 1, ...key },
+      { subject, version: 1, id, deleted: false, ...content }
+    )
+
+  test.each([
+    ['Confluent', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 0 }],
+    ['Karapace', { subject: 's', version: 1, magic: 1, keytype: 'SCHEMA' }],
+    ['Redpanda', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 1, seq: 0, node: 2 }]
+  ])('with keys as %s spells them: schemas are found, and stay deleted', async (_, key) => {
+    const registries = new Registries()
+    const { ask, register, log } = registries
+    log.add(
+      record(key, {
+        subject: 's',
+        version: 1,
+        id: 41,
+        schema: '{"fields": [], "name": "A", "type": "record"}',
+        references: null
+      }),
+      record({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' })
+    )
+    expect([await register('s', a), await ask('DELETE /config')]).toEqual([41, { compatibilityLevel: 'FULL' }])
+    for (const permanent of [false, true]) await ask(`DELETE /subjects/s/versions/1?permanent=${permanent}`)
+    log.add(record({ keytype: 'NOOP', magic: 0 }, null))
+    registries.compactAndRestart()
+    expect([await ask('GET /subjects?deleted=true'), await ask('GET /config')]).toEqual([
+      [],
+      { compatibilityLevel: 'BACKWARD' }
+    ])
+    expect(await register('t', b)).toBe(42)
+  })
+
+  test('may have records that cannot be read, whose ids stay taken', async () => {
+    const { ask, register, log, warnings } = new Registries()
+    log.add({ key: '', value: '{' }, record({ keytype: 'NEW' }, {}), record({ keytype: 'ASSOC' }, {}))
+    log.add(
+      stored('broken', 1, { schema: '{' }),
+      stored('lone', 2, referring('gone')),
+      stored('xml', 9, { schema: '<a/>', schemaType: 'XML' })
+    )
+    expect(await ask('GET /schemas/ids/2')).toEqual(referring('gone'))
+    expect(warnings).toHaveLength(3)
+    expect(await register('a', a)).toBe(10)
+  })
+
+  test('may have one id for two schemas: the first wins for good', async () => {
+    const registries = new Registries()
+    const { ask, register, log } = registries
+    log.add(stored('a', 1, a), stored('b', 1, b))
+    await ask('DELETE /subjects/a/versions/1')
+    registries.compactAndRestart()
+    expect([await ask('GET /schemas/ids/1?subject=b'), await register('b', b)]).toEqual([a, 2])
+  })
+
+  test('may have a write of Redpanda that lost a race, also in a copy with other offsets', async () => {
+    const { ask, log } = new Registries()
+    log.add(
+      stored('a', 1, a, { seq: 7, node: 0 }),
+      stored('a', 1, b, { seq: 7, node: 1 }),
+      stored('c', 2, c, { seq: 9, node: 1 })
+    )
+    expect(await ask('GET /schemas')).toMatchObject([a, c])
+  })
+
+  test('may have deleted its highest id, which the first change saves from compaction', async () => {
+    const registries = new Registries()
+    const { ask, register, log } = registries
+    log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))
+    log.add(record({ keytype: 'CLEAR_SUBJECT', subject: 'b', magic: 0 }, { subject: 'b' }))
+    await ask('PUT /config', { compatibility: 'FULL' })
+    registries.compactAndRestart()
+    expect(await register('b', b)).toBe(6)
+  })
+})

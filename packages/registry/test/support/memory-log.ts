@@ -1,0 +1,66 @@
+import { errors } from '../../src/core/errors.ts'
+import type { StoreRecord } from '../../src/core/records.ts'
+import type { LoggedRecord } from '../../src/core/state.ts'
+import { isSameTerm, type SchemasLog, type Term, Unavailable } from '../../src/store/schemas-log.ts'
+
+/** `_schemas` in memory. It never wakes a reader that waits, so brokers know only what they have asked for. */
+export class MemoryLog implements SchemasLog {
+  records: LoggedRecord[] = []
+  current: Term | undefined
+  isDown = false
+  /** The next append times out, and is committed together with the one after it. */
+  delaysNext = false
+  /** Runs once, between a decision and its append. */
+  beforeAppend: (() => Promise<unknown>) | undefined
+  #uncommitted: readonly StoreRecord[] = []
+  #end = 0
+
+  elect(leader: number): void {
+    this.current = { topicId: 'a', leader, epoch: (this.current?.epoch ?? 0) + 1 }
+  }
+
+  /** Writes as a client of the topic. */
+  add(...records: readonly StoreRecord[]): void {
+    if (this.current === undefined) this.elect(1)
+    for (const record of records) this.records.push({ ...record, offset: this.#end++, timestamp: 1000 })
+  }
+
+  compact(): void {
+    const last = new Map(this.records.map((record) => [record.key, record]))
+    this.records = this.records.filter((record) => record.value !== null && last.get(record.key) === record)
+  }
+
+  async term(): Promise<Term | undefined> {
+    if (this.isDown) throw new Unavailable('it has no leader')
+    return this.current
+  }
+
+  async create(): Promise<void> {
+    this.add()
+  }
+
+  async claim(): Promise<void> {
+    const task = this.beforeAppend
+    this.beforeAppend = undefined
+    await task?.()
+  }
+
+  async end(): Promise<number> {
+    return this.#end
+  }
+
+  async read(_term: Term, from: number, waitMs: number): ReturnType<SchemasLog['read']> {
+    if (waitMs > 0) await new Promise(() => {})
+    return { records: this.records.filter(({ offset }) => offset >= from), next: this.#end }
+  }
+
+  async append(term: Term, records: readonly StoreRecord[]): Promise<number> {
+    if (!isSameTerm(this.current, term)) throw new Unavailable('its leader has changed')
+    this.add(...this.#uncommitted)
+    this.#uncommitted = this.delaysNext ? records : []
+    this.delaysNext = false
+    if (this.#uncommitted.length > 0) throw errors.timeout('not confirmed')
+    this.add(...records)
+    return this.#end
+  }
+}

@@ -1,0 +1,117 @@
+import { type Scheduler, silentLogger } from '@gregor/base'
+import {
+  type Answer,
+  type Caller,
+  errorAnswer,
+  HttpError,
+  httpErrorOf,
+  type HttpRequest,
+  type Question,
+  type Right,
+  Router,
+  type WholeAnswer
+} from '@gregor/http'
+import { inlineSchemaService } from '@gregor/schemas/engine'
+import { Registry } from '../../src/registry.ts'
+import { registryRoutes } from '../../src/routes/index.ts'
+import { MemoryLog } from './memory-log.ts'
+
+interface Options {
+  readonly broker?: number
+  readonly headers?: Readonly<Record<string, string>>
+  /** As in 'Write orders' or 'AlterConfigs cluster'. Default: all. */
+  readonly rights?: readonly string[]
+}
+
+const router = new Router(registryRoutes)
+
+/** The registries of several brokers on one topic, with the real routes but no sockets. Timers fire at once and move the clock. */
+export class Registries {
+  readonly log = new MemoryLog()
+  readonly warnings: string[] = []
+  readonly audited: string[] = []
+  readonly scheduler: Scheduler = {
+    defer: queueMicrotask,
+    after: (ms, task) => {
+      this.nowMs += ms
+      const timer = setImmediate(task)
+      return { cancel: () => clearImmediate(timer) }
+    }
+  }
+  nowMs = 0
+  bytesMax = Infinity
+  readonly #registries = new Map<number, Registry>()
+
+  at(nodeId: number): Registry {
+    const { log, scheduler, bytesMax } = this
+    const clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs }
+    const logger = { ...silentLogger, warn: (_fields: object, text: string) => void this.warnings.push(text) }
+    const ports = { nodeId, log, scheduler, bytesMax, clock, logger, stopping: new AbortController().signal }
+    if (!this.#registries.has(nodeId)) this.#registries.set(nodeId, new Registry(ports, inlineSchemaService()))
+    return this.#registries.get(nodeId)!
+  }
+
+  compactAndRestart(): void {
+    this.log.compact()
+    this.#registries.clear()
+  }
+
+  /** Sends a line like 'GET /subjects', by default to a broker that does not lead. Gives the body, or only the code of an error. */
+  readonly ask = async (line: string, json?: unknown, options?: Options): Promise<unknown> => {
+    const { status, body } = await this.send(line, json, options)
+    if (status === 204) return status
+    const answer = JSON.parse(body.toString()) as { readonly error_code?: number }
+    return answer.error_code ?? answer
+  }
+
+  /** Gives the id, or the code of an error. */
+  readonly register = async (subject: string, json: unknown, options?: Options): Promise<number> => {
+    const answer = await this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, json, options)
+    return typeof answer === 'number' ? answer : (answer as { readonly id: number }).id
+  }
+
+  send(line: string, json?: unknown, { broker = 2, headers = {}, rights }: Options = {}): Promise<WholeAnswer> {
+    const [method, url] = line.split(' ') as [Question['method'], string]
+    return this.#callerWith(rights).askBroker(broker, { method, url, headers, body: JSON.stringify(json ?? null) })
+  }
+
+  #callerWith(rights: readonly string[] | undefined): Caller {
+    const may = (right: Right, name = 'cluster'): boolean => rights?.includes(`${right.name} ${name}`) ?? true
+    const caller: Partial<Caller> = {
+      principal: 'User:test',
+      may,
+      require: (right, name) => {
+        if (!may(right, name)) throw new HttpError(403, 'refused', { code: 40301 })
+      },
+      changed: ({ operation, resource, details }) => void this.audited.push(`${operation} ${resource} ${details}`),
+      askBroker: (broker, question) =>
+        this.#serve(broker, caller as Caller, question)
+          .catch((error: unknown) => errorAnswer(httpErrorOf(error)))
+          .then(whole)
+    }
+    return caller as Caller
+  }
+
+  async #serve(broker: number, caller: Caller, { method, url, headers = {}, body = '' }: Question): Promise<Answer> {
+    const [path, query] = url.split('?')
+    const { route, params } = router.find(method, path!)
+    const request: Partial<HttpRequest> = {
+      caller,
+      headers,
+      contentType: headers['content-type'] ?? '',
+      query: new URLSearchParams(query),
+      param: (name) => params.get(name)!,
+      json: async () => JSON.parse(body.toString()),
+      signal: new AbortController().signal,
+      node: { scheduler: this.scheduler, part: () => this.at(broker) } as unknown as HttpRequest['node']
+    }
+    return route.handle(request as HttpRequest)
+  }
+}
+
+async function whole({ body, ...answer }: Answer): Promise<WholeAnswer> {
+  const parts: (string | Uint8Array)[] = []
+  if (typeof body === 'function') await body({ write: async (part) => void parts.push(part) })
+  else parts.push(body)
+  return { ...answer, body: Buffer.concat(parts.map((part) => Buffer.from(part))) }
+}

@@ -1,0 +1,49 @@
+"""Writes and reads a record in each format through topics that demand registered schemas, and prints what it has read."""
+import json
+import sys
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
+from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
+from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
+from confluent_kafka.serialization import MessageField, SerializationContext
+from google.protobuf.api_pb2 import Method  # Not the first message of its file, which imports others.
+
+bootstrap, url = sys.argv[1:]
+cluster = {'bootstrap.servers': bootstrap}
+# Two clients, so that the reader finds nothing in the writer's cache.
+writing, reading = (SchemaRegistryClient({'url': url}) for _ in range(2))
+avro = json.dumps({'type': 'record', 'name': 'Stop', 'fields': [{'name': 'name', 'type': 'string'}]})
+json_schema = json.dumps({'title': 'Stop', 'type': 'object', 'properties': {'name': {'type': 'string'}}})
+stop = {'name': 'Zürich'}
+in_header = {'schema.id.serializer': header_schema_id_serializer}
+cases = {
+    'avro': (AvroSerializer(writing, avro), AvroDeserializer(reading), stop),
+    'header': (AvroSerializer(writing, avro, conf=in_header), AvroDeserializer(reading), stop),
+    'json': (JSONSerializer(json_schema, writing), JSONDeserializer(None, schema_registry_client=reading), stop),
+    'protobuf': (ProtobufSerializer(Method, writing), ProtobufDeserializer(Method, {}, reading), Method(**stop)),
+}
+
+admin = AdminClient(cluster)
+topics = [NewTopic(name, 1, config={'confluent.value.schema.validation': 'true'}) for name in cases]
+for created in admin.create_topics(topics).values():
+    created.result()
+
+producer = Producer({**cluster, 'enable.idempotence': True})
+consumer = Consumer({**cluster, 'group.id': 'serializers', 'enable.auto.commit': False, 'fetch.wait.max.ms': 10})
+seen = {}
+for topic, (serialize, deserialize, value) in cases.items():
+    headers = []
+    producer.produce(topic, serialize(value, SerializationContext(topic, MessageField.VALUE, headers)), headers=headers)
+    producer.flush(60)
+    consumer.assign([TopicPartition(topic, 0, 0)])
+    message = consumer.poll(60)
+    read = deserialize(message.value(), SerializationContext(topic, MessageField.VALUE, message.headers()))
+    seen[topic] = read['name'] if isinstance(read, dict) else read.name
+
+producer.produce('avro', b'plain text', on_delivery=lambda error, _: seen.update(untyped=error and error.name()))
+producer.flush(60)
+consumer.close()
+print(json.dumps(seen))

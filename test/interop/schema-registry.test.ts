@@ -1,0 +1,45 @@
+// Serializers of other projects, as they are, with Gregor as their schema registry.
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import registryClient from '@kafkajs/confluent-schema-registry'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { urlOf } from '../support/http.ts'
+import { runOk } from '../support/run.ts'
+
+const { SchemaRegistry, SchemaType } = registryClient
+const name = 'Zürich'
+
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await startTestCluster({ brokers: 1 })
+}, 90_000)
+afterAll(() => cluster?.dispose())
+
+test('confluent-kafka for Python writes and reads every format through topics that demand schemas', async () => {
+  const script = fileURLToPath(new URL('librdkafka/serializers.py', import.meta.url))
+  const { stdout } = await runOk(
+    process.env['GREGOR_PYTHON'] ?? 'python3',
+    [script, cluster.bootstrap, urlOf(cluster)],
+    { timeoutMs: 150_000 }
+  )
+  expect(JSON.parse(stdout)).toEqual({
+    avro: name,
+    header: name,
+    json: name,
+    protobuf: name,
+    untyped: 'INVALID_RECORD'
+  })
+})
+
+test.each([
+  [SchemaType.AVRO, '{"type":"record","name":"Stop","namespace":"rail","fields":[{"name":"name","type":"string"}]}'],
+  [SchemaType.JSON, '{"type":"object","properties":{"name":{"type":"string"}}}'],
+  [SchemaType.PROTOBUF, 'syntax = "proto3"; package rail; message Stop { string name = 1; }']
+] as const)('the registry client of kafkajs registers %s twice, and another one decodes it', async (type, schema) => {
+  const client = () => new SchemaRegistry({ host: urlOf(cluster) })
+  const subject = `stops-${type}`
+  const { id } = await client().register({ type, schema }, { subject })
+  expect(await client().register({ type, schema }, { subject })).toEqual({ id })
+  expect(await client().getRegistryIdBySchema(subject, { type, schema })).toBe(id)
+  expect(await client().decode(await client().encode(id, { name }))).toMatchObject({ name })
+})
