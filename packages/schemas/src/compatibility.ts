@@ -4,7 +4,7 @@ import { FINDINGS_MAX } from './pair-memory.ts'
 import { attempt, Budget, refusing, shorten } from './refusal.ts'
 import type { CompatibilityQuestion, Outcome, Verdict } from './types.ts'
 
-/** For one direction of one pair of versions. Schemas of 1 MiB without alternatives need a tenth of it. */
+/** For one direction of one pair of versions. */
 const STEPS_MAX = 1_000_000
 const TOO_MANY_STEPS =
   'The schemas have too many alternatives to be compared. Simplify them, or set the compatibility level to NONE.'

@@ -1,8 +1,14 @@
+import { err } from '@gregor/base'
 import { checkCompatibility } from './compatibility.ts'
 import { formatSchema, inspectSchema } from './inspect.ts'
 import { compileCodec, type PayloadCodec } from './payload-codec.ts'
-import type { Outcome, SchemaService, SchemaSource } from './types.ts'
+import type { Outcome, Payload, SchemaService, SchemaSource } from './types.ts'
 
+const ANSWER_SIZE_MAX = 64 << 20
+const TOO_LARGE = err({
+  kind: 'limit',
+  message: 'The converted records are larger than 64 MiB. Use fewer at once.'
+} as const)
 const CACHED_CODECS_MAX = 200
 const CACHED_TEXT_LENGTH_MAX = 2 << 20
 
@@ -15,14 +21,29 @@ export function inlineSchemaService(): SchemaService {
     format: async (source, format) => formatSchema(source, format),
     async decode(source, payloads, options) {
       const codec = codecs.get(source)
-      return payloads.map((payload) => (codec.ok ? codec.value.decode(payload, options) : codec))
+      return convertEach(payloads, (payload) => (codec.ok ? codec.value.decode(payload, options) : codec))
     },
     async encode(source, texts, options) {
       const codec = codecs.get(source)
-      return texts.map((text) => (codec.ok ? codec.value.encode(text, options) : codec))
+      return convertEach(texts, (text) => (codec.ok ? codec.value.encode(text, options) : codec))
     },
     close: async () => codecs.clear()
   }
+}
+
+/** Small items can have large results, and the broker must hold them all. */
+function convertEach<Item, Value extends string | Payload>(
+  items: readonly Item[],
+  convert: (item: Item) => Outcome<Value>
+): Outcome<Value>[] {
+  let size = 0
+  return items.map((item) => {
+    if (size > ANSWER_SIZE_MAX) return TOO_LARGE
+    const outcome = convert(item)
+    const result = outcome.ok ? outcome.value : outcome.error.message
+    size += typeof result === 'string' ? result.length : result.bytes.length
+    return outcome
+  })
 }
 
 /** Starts over when it is full: a codec is soon compiled again. */

@@ -1,13 +1,19 @@
 import { createHash } from 'node:crypto'
 import { languages } from './languages.ts'
-import { attempt } from './refusal.ts'
+import { attempt, Budget } from './refusal.ts'
 import type { InspectOptions, Outcome, SchemaFacts, SchemaFormat, SchemaSource } from './types.ts'
+
+/** Layout and full names can make a schema many times as long as it came, and the broker must hold the result. */
+const characters = (): Budget => new Budget(16 << 20, 'The schema is larger than 16 MiB when it is written out.')
 
 export function inspectSchema(source: SchemaSource, options: InspectOptions = {}): Outcome<SchemaFacts> {
   const language = languages[source.type]
   const fingerprint = (content: string) => createHash('sha256').update(source.type).update(content).digest('base64url')
   return attempt(() => {
     const description = language.describe(language.parse(source, !options.stored), options.normalize ?? false)
+    const budget = characters()
+    for (const text of [description.text, description.content, ...(description.messageNames?.values() ?? [])])
+      budget.spend(text.length)
     return {
       text: description.text,
       fingerprint: fingerprint(description.content),
@@ -20,5 +26,9 @@ export function inspectSchema(source: SchemaSource, options: InspectOptions = {}
 
 export function formatSchema(source: SchemaSource, format: SchemaFormat): Outcome<string> {
   const language = languages[source.type]
-  return attempt(() => language.format?.(language.parse(source, false), format) ?? source.text)
+  return attempt(() => {
+    const text = language.format?.(language.parse(source, false), format) ?? source.text
+    characters().spend(text.length)
+    return text
+  })
 }

@@ -17,7 +17,7 @@ export type CompatibilityLevel = (typeof compatibilityLevels)[number]
 /** With LENIENT, a JSON Schema may gain and lose optional properties, whether its model is open or closed. */
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT'
 
-/** A schema with all that it refers to. It is plain data, so it can be sent to a thread. */
+/** A schema with all that it refers to. It is plain data, so it can be sent to a worker. */
 export interface SchemaSource {
   readonly type: SchemaType
   /** For Protobuf, either text or a FileDescriptorProto in base64. */

@@ -1,14 +1,16 @@
+import { type ChildProcess, fork, type Serializable } from 'node:child_process'
 import { once } from 'node:events'
-import { parentPort, Worker } from 'node:worker_threads'
+import { fileURLToPath } from 'node:url'
 import { err, ok } from '@gregor/base'
 import type { Outcome, SchemaFault } from '../types.ts'
+import type { Reply } from './serve-tasks.ts'
 
 export interface WorkerLimits {
   /** For one task, from when the worker begins it. */
   readonly deadlineMs: number
   /** A task that has waited longer for its turn is not begun. */
   readonly waitMs: number
-  /** An idle thread ends after this time, and frees its memory. */
+  /** An idle worker ends after this time, and frees its memory. */
   readonly idleMs: number
   readonly heapMb: number
 }
@@ -17,13 +19,15 @@ const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with othe
 const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another one.' }
 
 /**
- * A thread that does one task at a time. A task that needs too much time or memory ends the thread, and the next task
- * starts a new one. The worker's file calls `serveTasks`.
+ * Does one task at a time in a child process, whose file calls `serveTasks`. A task that needs too much time or memory
+ * ends the process, and the next task starts a new one.
+ *
+ * A thread would not do: V8 aborts the whole process when one large allocation passes the memory limit of a thread.
  */
-export class BoundedWorker<Task> {
+export class BoundedWorker<Task extends Serializable> {
   readonly #entry: URL
   readonly #limits: WorkerLimits
-  #worker: Worker | undefined
+  #worker: ChildProcess | undefined
   #last: Promise<unknown> = Promise.resolve()
   #idle: NodeJS.Timeout | undefined
   #current: AbortController | undefined
@@ -53,7 +57,7 @@ export class BoundedWorker<Task> {
   }
 
   async #run<Answer>(task: Task): Promise<Outcome<Answer>> {
-    const { deadlineMs, idleMs, heapMb } = this.#limits
+    const { deadlineMs, idleMs } = this.#limits
     const current = (this.#current = new AbortController())
     const { signal } = current
     let deadline: NodeJS.Timeout | undefined
@@ -61,37 +65,54 @@ export class BoundedWorker<Task> {
     try {
       const worker = this.#worker ?? (await this.#start(signal))
       deadline = setTimeout(() => current.abort(tooCostly(`${deadlineMs / 1000} s`)), deadlineMs)
-      worker.postMessage(task, [])
-      const [answer] = await once(worker, 'message', { signal })
+      // If it cannot be sent, the worker has ended, and its exit tells why.
+      worker.send(task, () => undefined)
+      const [reply] = (await once(worker, 'message', { signal })) as [Reply]
+      if ('error' in reply) throw reply.error
       worker.unref()
+      worker.channel?.unref()
       this.#idle = setTimeout(() => void this.#end(), idleMs).unref()
-      return ok(answer as Answer)
+      return ok(reply.answer as Answer)
     } catch (error) {
       await this.#end()
-      if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY') return err(tooCostly(`${heapMb} MiB`))
-      if (signal.aborted) return err(signal.reason as SchemaFault)
-      throw error
+      if (!signal.aborted) throw error
+      if (signal.reason instanceof Error) throw signal.reason
+      return err(signal.reason as SchemaFault)
     } finally {
       clearTimeout(deadline)
     }
   }
 
-  async #start(signal: AbortSignal): Promise<Worker> {
-    const worker = new Worker(this.#entry, { resourceLimits: { maxOldGenerationSizeMb: this.#limits.heapMb } })
-    this.#worker = worker
-    // Without a listener, an error between two tasks would end the process.
-    worker.on('error', () => {
-      if (this.#worker === worker) this.#worker = undefined
+  async #start(signal: AbortSignal): Promise<ChildProcess> {
+    const worker = fork(fileURLToPath(this.#entry), {
+      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`],
+      serialization: 'advanced',
+      stdio: 'ignore'
     })
+    const lost = (reason: SchemaFault | Error): void => {
+      if (this.#worker !== worker) return
+      this.#worker = undefined
+      this.#current?.abort(reason)
+    }
+    this.#worker = worker.on('error', lost).on('exit', (code, killedBy) => lost(this.#reasonOfExit(code, killedBy)))
     await once(worker, 'message', { signal })
     return worker
+  }
+
+  #reasonOfExit(code: number | null, signal: NodeJS.Signals | null): SchemaFault | Error {
+    if (code === 1) return new Error(`${fileURLToPath(this.#entry)} ended with an error`)
+    // These reach the worker when they are sent to the broker's whole group of processes.
+    if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') return CLOSED
+    return tooCostly(`${this.#limits.heapMb} MiB`)
   }
 
   async #end(): Promise<void> {
     const worker = this.#worker
     this.#worker = undefined
     clearTimeout(this.#idle)
-    await worker?.terminate()
+    if (worker?.pid === undefined || !worker.kill('SIGKILL')) return
+    worker.ref()
+    await new Promise((resolve) => worker.once('exit', resolve))
   }
 }
 
@@ -99,13 +120,3 @@ const tooCostly = (amount: string): SchemaFault => ({
   kind: 'limit',
   message: `The work needs more than ${amount}. Use a simpler schema or pattern, or less data at once.`
 })
-
-/** The side of the worker. An unexpected error ends the thread, which fails only the current task. */
-export function serveTasks(work: (task: never) => unknown): void {
-  const port = parentPort!
-  port.on(
-    'message',
-    (task: unknown) => void Promise.resolve(work(task as never)).then((answer) => port.postMessage(answer))
-  )
-  port.postMessage('ready')
-}

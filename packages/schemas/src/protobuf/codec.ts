@@ -95,7 +95,7 @@ function completed(type: Type, json: unknown, characters: Budget): unknown {
   const given = new Map(Object.entries(json as Members))
   const members = new Map<string, unknown>()
   for (const field of type.fieldsArray) {
-    const { jsonName = field.name, resolvedType } = field
+    const { jsonName, resolvedType } = field
     const complete = (value: unknown) => {
       if (resolvedType instanceof protobufjs.Type) return completed(resolvedType, value, characters)
       characters.spend(String(value).length)

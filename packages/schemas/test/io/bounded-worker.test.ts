@@ -2,21 +2,12 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import { BoundedWorker, type WorkerLimits } from '../../src/io/bounded-worker.ts'
 import { faultOf, valueOf } from '../support.ts'
 
-const program = `
-  import { threadId } from 'node:worker_threads'
-  import { serveTasks } from '${new URL('../../dist/io/bounded-worker.js', import.meta.url).href}'
-  const kept = []
-  serveTasks((task) => {
-    if (task === 'throw') throw new Error('a bug')
-    while (task === 'grow') kept.push(new Array(10000).fill(0))
-    return task === 'hang' ? new Promise(() => {}) : threadId
-  })`
-
+const generous = { deadlineMs: 50_000, waitMs: 50_000, idleMs: 50_000, heapMb: 24 }
 let worker: BoundedWorker<string>
 
 function start(limits: Partial<WorkerLimits> = {}): void {
-  const entry = new URL(`data:text/javascript,${encodeURIComponent(program)}`)
-  worker = new BoundedWorker(entry, { deadlineMs: 50_000, waitMs: 50_000, idleMs: 50_000, heapMb: 24, ...limits })
+  const entry = new URL('unruly-worker.mjs', import.meta.url)
+  worker = new BoundedWorker(entry, { ...generous, ...limits })
 }
 
 afterEach(() => worker.close())
@@ -36,7 +27,7 @@ describe('a bounded worker', () => {
     expect(faultOf(outcomes[1]).kind).toBe('busy')
   })
 
-  test('an idle thread ends', async () => {
+  test('an idle worker ends', async () => {
     start({ idleMs: 1 })
     const first = valueOf(await worker.ask('id'))
     // Timers of the same length fire in order.
@@ -51,5 +42,10 @@ describe('a bounded worker', () => {
     await new Promise(setImmediate)
     await worker.close()
     expect((await Promise.all(others)).map((outcome) => faultOf(outcome).kind)).toEqual(['busy', 'busy'])
+  })
+
+  test('a worker that cannot start is an error, not a fault of the task', async () => {
+    worker = new BoundedWorker(new URL('missing.mjs', import.meta.url), generous)
+    await expect(worker.ask('id')).rejects.toThrow('missing.mjs ended with an error')
   })
 })

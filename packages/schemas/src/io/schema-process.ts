@@ -24,8 +24,8 @@ const LIMITS: WorkerLimits = { deadlineMs: 10_000, waitMs: 20_000, idleMs: 30_00
 const workerFile = (): URL =>
   new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
 
-/** Does all work in a thread, so that no schema can stall the broker. The thread exists only while it is needed. */
-export class SchemaThread implements SchemaService {
+/** Does all work in a child process, so that no schema can stall or end the broker. It exists only while it is needed. */
+export class SchemaProcess implements SchemaService {
   readonly #worker: BoundedWorker<SchemaTask>
 
   constructor(entry = workerFile(), limits: Partial<WorkerLimits> = {}) {
@@ -45,9 +45,7 @@ export class SchemaThread implements SchemaService {
   }
 
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]> {
-    // A view would take the whole buffer behind it to the thread.
-    const copies = payloads.map(({ bytes, indexes }) => ({ bytes: new Uint8Array(bytes), indexes }))
-    return this.#each(payloads, { method: 'decode', args: [source, copies, options] })
+    return this.#each(payloads, { method: 'decode', args: [source, payloads, options] })
   }
 
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]> {

@@ -1,0 +1,18 @@
+import { serveTasks } from '../../dist/io/serve-tasks.js'
+
+const tasks = {
+  id: () => process.pid,
+  hang: () => new Promise(() => {}),
+  // One allocation far beyond the limit. In a thread, it would abort the whole process.
+  grow: () =>
+    Array.from({ length: 3 }, () =>
+      Array(100)
+        .fill('a'.repeat(1 << 20))
+        .join()
+    ).length,
+  throw() {
+    throw new Error('a bug')
+  }
+}
+
+serveTasks((task) => tasks[task]())
