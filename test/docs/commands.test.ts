@@ -30,12 +30,13 @@ const runPages = [
   'README.md',
   'docs/getting-started.md',
   'docs/operations.md',
+  'docs/schema-registry.md',
   'docs/security.md',
   'docs/testing-your-code.md'
 ]
 
 /** Pages that speak of a cluster that is there already. */
-const withCluster = new Set(['docs/operations.md'])
+const withCluster = new Set(['docs/operations.md', 'docs/schema-registry.md'])
 
 let session: Session | undefined
 afterEach(async () => {

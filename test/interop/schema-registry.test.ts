@@ -27,7 +27,7 @@ test('confluent-kafka for Python writes and reads every format through topics th
     header: name,
     json: name,
     protobuf: name,
-    untyped: 'INVALID_RECORD'
+    pipelined: ['INVALID_RECORD', 1, 2, 3, 4]
   })
 })
 

@@ -54,7 +54,7 @@ export class Comparer {
     const references = referencesText(proposal)
     const isSame = (stored: Version, known: Facts | undefined): boolean =>
       referencesText(stored) === references
-        ? known?.fingerprint === facts.fingerprint
+        ? stored.schema === proposal.schema || known?.fingerprint === facts.fingerprint
         : // Avro's serializers send a schema with its references written out.
           references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
     const cache = normalize ? this.#normalized : this.#plain
@@ -102,7 +102,7 @@ export class Comparer {
     const { compatibilityLevel: level, compatibilityPolicy: policy } = configInForce(state, schema.subject)
     const candidate = sourceOf(state, schema)
     const warnings: string[] = []
-    for (const some of slices(versions).reverse()) {
+    for (const some of slices(versions).toReversed()) {
       const earlier = some.map((version) => ({ version: version.version, schema: sourceOf(state, version) }))
       const verdict = valueOf(await this.#formats.check({ level, policy, candidate, earlier }))
       if (!verdict.compatible) return verdict

@@ -28,6 +28,7 @@ test.each<[string, unknown, unknown?]>([
   ['GET /schemas/ids/1?subject=&fetchMaxId=True', { ...first, maxId: 2 }],
   ['GET /schemas/ids/2/subjects', ['s']],
   ['GET /schemas/ids/2/versions', [{ subject: 's', version: 2 }]],
+  ['GET /schemas/ids/1?includeSubjects=true', { ...first, subjects: ['s'] }],
   ['GET /schemas/ids/3', 40403],
   ['GET /schemas/guids/nothing', 40403],
   ['GET /schemas?latestOnly=true', [{ subject: 's', version: 2, id: 2, ...second }]],

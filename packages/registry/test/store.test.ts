@@ -36,6 +36,12 @@ test('reads and refused changes do not create the topic', async () => {
   expect(log.current).toBeUndefined()
 })
 
+test('a first change that takes long, as in a large registry, is still made', async () => {
+  const registries = new Registries()
+  registries.log.beforeAppend = async () => (registries.nowMs += 60_000)
+  expect(await registries.register('a', a)).toBe(1)
+})
+
 test('a full registry takes nothing new until something is deleted', async () => {
   const { ask, register } = Object.assign(new Registries(), { bytesMax: 10_000 })
   const large = avro('A', 'x'.repeat(10_000))

@@ -9,7 +9,15 @@ from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerialize
 from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
-from google.protobuf.api_pb2 import Method  # Not the first message of its file, which imports others.
+from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
+
+# What protoc would generate. Stop is not the first message of its file, and that imports another.
+pool = descriptor_pool.Default()
+pool.Add(descriptor_pb2.FileDescriptorProto(name='line.proto', syntax='proto3', message_type=[{'name': 'Line'}]))
+fields = [{'name': 'name', 'number': 1, 'type': 'TYPE_STRING'}, {'name': 'line', 'number': 2, 'type': 'TYPE_MESSAGE', 'type_name': '.Line'}]
+messages = [{'name': 'First'}, {'name': 'Stop', 'field': [{**field, 'label': 'LABEL_OPTIONAL'} for field in fields]}]
+pool.Add(descriptor_pb2.FileDescriptorProto(name='stop.proto', syntax='proto3', dependency=['line.proto'], message_type=messages))
+Stop = message_factory.GetMessageClass(pool.FindMessageTypeByName('Stop'))
 
 bootstrap, url = sys.argv[1:]
 cluster = {'bootstrap.servers': bootstrap}
@@ -23,15 +31,15 @@ cases = {
     'avro': (AvroSerializer(writing, avro), AvroDeserializer(reading), stop),
     'header': (AvroSerializer(writing, avro, conf=in_header), AvroDeserializer(reading), stop),
     'json': (JSONSerializer(json_schema, writing), JSONDeserializer(None, schema_registry_client=reading), stop),
-    'protobuf': (ProtobufSerializer(Method, writing), ProtobufDeserializer(Method, {}, reading), Method(**stop)),
+    'protobuf': (ProtobufSerializer(Stop, writing), ProtobufDeserializer(Stop, {}, reading), Stop(**stop)),
 }
 
 admin = AdminClient(cluster)
-topics = [NewTopic(name, 1, config={'confluent.value.schema.validation': 'true'}) for name in cases]
+topics = [NewTopic(name, 1, config={'confluent.value.schema.validation': 'TRUE'}) for name in cases]
 for created in admin.create_topics(topics).values():
     created.result()
 
-producer = Producer({**cluster, 'enable.idempotence': True})
+producer = Producer({**cluster, 'enable.idempotence': True, 'batch.num.messages': 1})
 consumer = Consumer({**cluster, 'group.id': 'serializers', 'enable.auto.commit': False, 'fetch.wait.max.ms': 10})
 seen = {}
 for topic, (serialize, deserialize, value) in cases.items():
@@ -43,7 +51,11 @@ for topic, (serialize, deserialize, value) in cases.items():
     read = deserialize(message.value(), SerializationContext(topic, MessageField.VALUE, message.headers()))
     seen[topic] = read['name'] if isinstance(read, dict) else read.name
 
-producer.produce('avro', b'plain text', on_delivery=lambda error, _: seen.update(untyped=error and error.name()))
+# A refused batch must not stop those that are in flight behind it.
+seen['pipelined'] = []
+typed = cases['avro'][0](stop, SerializationContext('avro', MessageField.VALUE))
+for value in [b'plain text'] + [typed] * 4:
+    producer.produce('avro', value, on_delivery=lambda error, sent: seen['pipelined'].append(error.name() if error else sent.offset()))
 producer.flush(60)
 consumer.close()
 print(json.dumps(seen))

@@ -11,7 +11,7 @@ import { splitItems } from '../access/access.ts'
 import { awaitImage } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
 import type { MetadataSource } from '../ports.ts'
-import { protectedFault, type TopicGuards } from '../produce/topic-guards.ts'
+import type { TopicGuards } from '../produce/topic-guards.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { Answer, Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -65,9 +65,7 @@ function deleteUnprotected(
     (item) => {
       const { name, topicId } = typeof item === 'string' ? { name: item, topicId: ZERO_TOPIC_ID } : item
       const topic = name === null ? image.topics.get(TopicId(topicId)) : image.topicByName(name)
-      return topic && ports.topicGuards.of(topic, context.connection.principal).isProtected
-        ? protectedFault(topic.name)
-        : undefined
+      return ports.topicGuards.refusal(topic, context)
     }
   )
 }

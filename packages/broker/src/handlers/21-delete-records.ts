@@ -9,11 +9,14 @@ import {
 } from '@gregor/protocol/messages/delete-records'
 import type { Replicas } from '@gregor/replication'
 import type { MetadataSource } from '../ports.ts'
+import type { TopicGuards } from '../produce/topic-guards.ts'
+import type { RequestContext } from '../requests/request-context.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
 
 interface Ports {
   readonly metadata: MetadataSource
+  readonly topicGuards: TopicGuards
   readonly replicas: Pick<Replicas, 'deleteRecords'>
 }
 
@@ -28,14 +31,15 @@ const NO_WATERMARK = -1
  * - The response leaves when all live replicas have deleted them, with the low watermark: the lowest start offset of their logs.
  *   When that takes longer than the timeout, it is REQUEST_TIMED_OUT; the records are deleted nevertheless.
  * - POLICY_VIOLATION for topics whose cleanup.policy lacks `delete`, INVALID_TOPIC_EXCEPTION for internal topics.
+ * - Only super users can delete records of a topic with gregor.protected.
  *
  * Version notes:
  * - v1: as v0; v2: flexible
  */
 export const deleteRecordsHandler = serve(DeleteRecordsApi, (ports: Ports) => ({
-  handle: async ({ topics, timeoutMs }) => ({
+  handle: async ({ topics, timeoutMs }, context) => ({
     throttleTimeMs: 0,
-    topics: await Promise.all(topics.map((topic) => deleteOfTopic(ports, topic, timeoutMs)))
+    topics: await Promise.all(topics.map((topic) => deleteOfTopic(ports, topic, { timeoutMs, context })))
   }),
   failed: ({ errorCode }, { topics }) => ({
     throttleTimeMs: 0,
@@ -50,9 +54,11 @@ export const deleteRecordsHandler = serve(DeleteRecordsApi, (ports: Ports) => ({
 async function deleteOfTopic(
   ports: Ports,
   { name, partitions }: DeleteRecordsTopic,
-  timeoutMs: number
+  { timeoutMs, context }: { readonly timeoutMs: number; readonly context: RequestContext }
 ): Promise<DeleteRecordsTopicResultInput> {
   const topic = ports.metadata.image.topicByName(name)
+  const refusal = ports.topicGuards.refusal(topic, context)
+  if (refusal !== undefined) return { name, partitions: partitions.map((asked) => refused(asked, refusal.errorCode)) }
   // When a partition is named twice, the last one counts.
   const distinct = new Map(partitions.map((partition) => [partition.partitionIndex, partition]))
   const results = Array.from(distinct.values(), (asked) =>

@@ -3,11 +3,15 @@ import { ErrorCode } from '@gregor/protocol'
 import {
   CreatePartitionsApi,
   type CreatePartitionsRequest,
-  type CreatePartitionsResponse
+  type CreatePartitionsResponse,
+  type CreatePartitionsResponseInput
 } from '@gregor/protocol/messages/create-partitions'
+import { splitItems } from '../access/access.ts'
 import { awaitImage, topicServes } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
 import type { MetadataSource } from '../ports.ts'
+import type { TopicGuards } from '../produce/topic-guards.ts'
+import type { Failure } from '../requests/handler.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
@@ -18,6 +22,7 @@ interface Ports extends ForwardPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly metadata: MetadataSource
+  readonly topicGuards: TopicGuards
 }
 
 /**
@@ -26,15 +31,30 @@ interface Ports extends ForwardPorts {
  * Behavior:
  * - The active controller decides. This broker then waits, as long as the client allows, until its own metadata has the new
  *   partitions with live leaders.
+ * - Only super users can add partitions to a topic with gregor.protected.
  *
  * Version notes:
  * - v2: flexible; v3: as v2 (THROTTLING_QUOTA_EXCEEDED, KIP-599)
  */
 export const createPartitionsHandler = serve(CreatePartitionsApi, (ports: Ports) => ({
-  handle: (request, context) => createPartitions(ports, request, context),
-  failed: (failure, { topics }) => ({ results: topics.map(({ name }) => ({ name, ...failure })) }),
+  handle: (request, context) => {
+    const call = {
+      request,
+      proceed: (allowed: CreatePartitionsRequest): Promise<CreatePartitionsResponseInput> =>
+        createPartitions(ports, allowed, context),
+      refuse: (failure: Failure, refused = request) => failAll(failure, refused)
+    }
+    return splitItems(call, { items: 'topics', answers: 'results' }, ({ name }) =>
+      ports.topicGuards.refusal(ports.metadata.image.topicByName(name), context)
+    )
+  },
+  failed: failAll,
   errorCodes: ({ results }) => results.map(({ errorCode }) => errorCode)
 }))
+
+function failAll(failure: Failure, { topics }: CreatePartitionsRequest): CreatePartitionsResponseInput {
+  return { results: topics.map(({ name }) => ({ name, ...failure })) }
+}
 
 async function createPartitions(
   ports: Ports,

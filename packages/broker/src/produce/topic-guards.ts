@@ -2,6 +2,7 @@ import { type BrokerConfigValues, ConfigResourceType, defaultTopicConfig } from 
 import { brokerPrincipal, superUsersOf, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataSource, SchemaRule } from '../ports.ts'
+import type { RequestContext } from '../requests/request-context.ts'
 import type { ProduceFault } from './produce-checks.ts'
 
 /** What the config of a topic asks of those who write to it. */
@@ -34,6 +35,11 @@ export class TopicGuards {
     return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
   }
 
+  /** The error for a request that would change a topic which is protected from its client. */
+  refusal(topic: TopicImage | undefined, { connection }: RequestContext): ProduceFault | undefined {
+    return topic && this.of(topic, connection.principal).isProtected ? protectedFault(topic.name) : undefined
+  }
+
   #read(topic: string): TopicGuard {
     const set = this.#metadata.image.configOverrides(ConfigResourceType.topic, topic)
     const isProtected = set.get('gregor.protected') === 'true'
@@ -50,5 +56,5 @@ export class TopicGuards {
 
 export const protectedFault = (topic: string): ProduceFault => ({
   errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  errorMessage: `Topic ${topic} is protected: only super.users can write to it or delete it. Set its config gregor.protected to false to lift that`
+  errorMessage: `Topic ${topic} is protected: only super.users can write, delete or add partitions. Set its config gregor.protected to false to lift that`
 })

@@ -1,6 +1,8 @@
 import { expect, jest, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
+import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { CheckSchemas } from '../../src/ports.ts'
@@ -98,4 +100,14 @@ test.each([
     )
     expect(responses).toMatchObject([{ errorCode: 0 }, { errorCode }])
   }
+})
+
+test('a protected topic loses no records and gets no partitions', async () => {
+  const { harness, set } = setUp()
+  set('gregor.protected')
+  const refused = [{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }]
+  const topics = [{ name: 'guarded', count: 2, assignments: null, partitions: [{ partitionIndex: 0, offset: -1 }] }]
+  const request = { topics, timeoutMs: 0, validateOnly: false }
+  expect(await harness.call(CreatePartitionsApi, 3, request)).toMatchObject({ results: refused })
+  expect(await harness.call(DeleteRecordsApi, 2, request)).toMatchObject({ topics: [{ partitions: refused }] })
 })

@@ -122,7 +122,7 @@ export const topicKeys = configKeys({
   'gregor.protected': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether only super.users can write to the topic or delete it, whatever the ACLs allow. The schema registry sets it for _schemas.'
+    doc: 'Whether only super.users can write to the topic, add partitions, and delete it or its records, whatever the ACLs allow. The schema registry sets it for _schemas.'
   }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,

@@ -2,7 +2,6 @@ import type { Decision } from './decision.ts'
 import { errors } from './errors.ts'
 import { existingVersion, existingVersions, requireWritable } from './queries.ts'
 import { type Entry, versionEntry } from './records.ts'
-import { idsOf } from './references.ts'
 import { isLive, type Version, type VersionName } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf, defaultContext } from './subject.ts'
@@ -88,7 +87,7 @@ function requireUnreferenced(
   const leaving = new Set(versions)
   for (const version of versions) {
     const referrers = state.referrersOf(version).filter((referrer) => counts(referrer) && !leaving.has(referrer))
-    if (referrers.length > 0) throw errors.referenced(version.subject, version.version, idsOf(referrers))
+    if (referrers.length > 0) throw errors.referenced(version.subject, version.version)
   }
 }
 

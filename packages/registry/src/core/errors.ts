@@ -1,5 +1,4 @@
 import { HttpError } from '@gregor/http'
-import { compatibilityLevels } from '@gregor/schemas'
 import { subjectLengthMax } from './subject.ts'
 
 /** The first three digits of a code are its HTTP status. */
@@ -43,14 +42,17 @@ export const errors = {
       `The specified version '${version}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`
     ),
   invalidLevel: () =>
-    registryError(42203, `Invalid compatibility level. Use one of ${compatibilityLevels.join(', ')}.`),
+    registryError(
+      42203,
+      'Invalid compatibility level. Valid values are none, backward, forward, full, backward_transitive, forward_transitive, and full_transitive'
+    ),
   invalidPolicy: () => registryError(42203, 'Invalid compatibility policy. Use STRICT or LENIENT.'),
   invalidMode: (advice: string) => registryError(42204, `Invalid mode. ${advice}`),
   notPermitted: (why: string) => registryError(42205, why),
-  referenced: (subject: string, version: number, ids: readonly number[]) =>
+  referenced: (subject: string, version: number) =>
     registryError(
       42206,
-      `Version ${version} of subject '${subject}' is referenced by other schemas (ids: ${ids.join(', ')}). Delete those in the same way first.`
+      `One or more references exist to the schema {magic=1,keytype=SCHEMA,subject=${subject},version=${version}}.`
     ),
   otherId: (problem: string) => registryError(42207, problem),
   invalidSubject: (subject: string) =>

@@ -68,7 +68,7 @@ export function possibleMatches(
   { deleted = false, isLookup = false } = {}
 ): Version[] {
   const { subject, id, version: wanted } = proposal
-  const all = state.versionsOf(subject).reverse()
+  const all = state.versionsOf(subject).toReversed()
   const live = all.filter(isLive)
   const number = wanted === -1 ? live[0]?.version : wanted
   const versions = (deleted ? [...live, ...all.filter((version) => version.deleted)] : live).filter(

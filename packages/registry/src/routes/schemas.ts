@@ -28,7 +28,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/{id}',
-    doc: 'Gives the schema of an id. Takes `subject`, `format` and `fetchMaxId`.',
+    doc: 'Gives the schema of an id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
     right: needs.read,
     answer: (call) => schemaAnswer(call, idIn(call))
   },
@@ -44,7 +44,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/ids/{id}/subjects',
     doc: 'Lists the subjects that have an id. Takes `deleted`.',
     right: needs.list,
-    answer: async (call) => call.page([...new Set((await usesOfId(call)).map(({ subject }) => subject))])
+    answer: async (call) => call.page(await subjectsOf(call, idIn(call)))
   },
   {
     method: 'GET',
@@ -90,7 +90,8 @@ async function schemaOf(call: Call, tag: SchemaTag): Promise<ResolvedSchema> {
 async function schemaAnswer(call: Call, tag: SchemaTag): Promise<Fields> {
   const found = await schemaOf(call, tag)
   const maxId = call.flag('fetchMaxId') ? (await call.state()).highestIds.get(contextOf(found.subject)) : undefined
-  return { ...schemaFields(call, found), schema: await schemaText(call, found), maxId }
+  const subjects = call.flag('includeSubjects') ? await subjectsOf(call, tag) : undefined
+  return { ...schemaFields(call, found), schema: await schemaText(call, found), maxId, subjects }
 }
 
 async function usesOf(call: Call, tag: SchemaTag): Promise<Version[]> {
@@ -100,6 +101,10 @@ async function usesOf(call: Call, tag: SchemaTag): Promise<Version[]> {
 }
 
 const usesOfId = async (call: Call): Promise<readonly Version[]> => call.listed(await usesOf(call, idIn(call)))
+
+async function subjectsOf(call: Call, tag: SchemaTag): Promise<string[]> {
+  return [...new Set(call.listed(await usesOf(call, tag)).map(({ subject }) => subject))]
+}
 
 async function listIds(call: Call): Promise<Fields[]> {
   const ids = new Map((await usesOf(call, guidIn(call))).map(({ subject, id }) => [contextOf(subject), id]))

@@ -15,6 +15,11 @@ interface Ports extends Time {
 
 /** A change that has waited longer is refused, since its client has probably given up. */
 const queuedMsMax = 15_000
+/** A change is decided anew when the topic has grown meanwhile. */
+const decisionsMax = 5
+
+const busy = (): Error =>
+  errors.timeout('The schema registry is busy with other changes, and has not made this one. Try again.')
 
 /**
  * Decides changes at the leader of `_schemas`, one after the other. An id is never given twice, because each decision knows
@@ -41,7 +46,8 @@ export class StoreWriter {
     const { clock, log } = this.#ports
     const deadlineMs = clock.monotonicMs() + queuedMsMax
     return this.#oneAtATime.run(async () => {
-      while (clock.monotonicMs() < deadlineMs) {
+      if (clock.monotonicMs() > deadlineMs) throw busy()
+      for (let left = decisionsMax; left > 0; left--) {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)
@@ -58,7 +64,7 @@ export class StoreWriter {
           return decision
         }
       }
-      throw errors.timeout('The schema registry is busy with other changes, and has not made this one. Try again.')
+      throw busy()
     })
   }
 
