@@ -46,7 +46,19 @@ export class Comparer {
   }
 
   /** The first of `versions` whose id stands for this schema. */
-  async findSame(
+  async findAmong(
+    state: RegistryState,
+    sent: Proposal,
+    { normalize, versions }: { readonly normalize: boolean; readonly versions: readonly Version[] }
+  ): Promise<Version | undefined> {
+    // Most producers send the latest version just as it is stored, and that needs no parser.
+    const best = versions[0] && state.ownerOfId(versions[0])
+    const isVerbatim = best?.schema === sent.schema && best.schemaType === sent.schemaType
+    if (isVerbatim && referencesText(best) === referencesText(sent)) return versions[0]
+    return this.#findSame(state, await this.parse(state, sent, { normalize, isLookup: true }), versions)
+  }
+
+  async #findSame(
     state: RegistryState,
     { proposal, facts, normalize }: Parsed,
     versions: readonly Version[]
@@ -77,7 +89,7 @@ export class Comparer {
     this.#indexes.set(state, index)
     const ids =
       proposal.id === undefined ? await index.idsOf(contextOf(proposal.subject), facts.fingerprint) : [proposal.id]
-    return this.findSame(state, parsed, possibleTwins(state, proposal, ids))
+    return this.#findSame(state, parsed, possibleTwins(state, proposal, ids))
   }
 
   /** Undefined for a schema that cannot be read. Another registry may have stored one, and it must not block the others. */

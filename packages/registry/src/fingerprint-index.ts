@@ -2,7 +2,7 @@ import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
 
-/** Stored schemas that go to the thread together. */
+/** Stored schemas that are sent to the parser together. */
 export const schemasAtOnce = 16
 
 /** Finds ids by the content of their schemas, so that registering takes no longer in a large registry. Only leaders need it. */

@@ -41,8 +41,7 @@ export async function findRegistered(
   if (!isSubject(subject)) throw errors.invalidSubject(subject)
   checkMode(state, { ...draft, subject })
   const sent = proposalOf(setting, subject, draft)
-  const parsed = await comparer.parse(state, sent, { normalize, isLookup: true })
-  return comparer.findSame(state, parsed, possibleMatches(state, sent))
+  return comparer.findAmong(state, sent, { normalize, versions: possibleMatches(state, sent) })
 }
 
 export async function register(setting: Setting, submission: Submission): Promise<Decision<Version>> {
@@ -70,8 +69,8 @@ export async function lookUp(
   for (const subject of namesakes(state, named)) {
     if (!state.versionsOf(subject).some((version) => deleted || isLive(version))) continue
     const sent = proposalOf(setting, subject, draft)
-    const parsed = await comparer.parse(state, sent, { normalize, isLookup: true })
-    const found = await comparer.findSame(state, parsed, possibleMatches(state, sent, { deleted, isLookup: true }))
+    const versions = possibleMatches(state, sent, { deleted, isLookup: true })
+    const found = await comparer.findAmong(state, sent, { normalize, versions })
     if (found !== undefined) return found
   }
   existingVersions(state, named, { deleted })

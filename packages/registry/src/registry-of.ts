@@ -1,5 +1,5 @@
 import type { HttpNode, Part } from '@gregor/http'
-import { SchemaThread } from '@gregor/schemas'
+import { SchemaProcess } from '@gregor/schemas'
 import { Registry } from './registry.ts'
 import { BrokerLog } from './store/broker-log.ts'
 
@@ -12,7 +12,7 @@ const registryPart: Part<Registry> = {
     const bytesMax = node.config.values['gregor.memory.max.bytes'] * memoryShare
     return new Registry(
       { nodeId, clock, scheduler, stopping, logger, bytesMax, log: new BrokerLog(node) },
-      new SchemaThread()
+      new SchemaProcess()
     )
   },
   close: ({ formats }) => formats.close()

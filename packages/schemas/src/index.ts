@@ -1,6 +1,6 @@
 export { guidOfBytes, schemaGuid } from './guid.ts'
 export { BoundedWorker } from './io/bounded-worker.ts'
-export { SchemaProcess, SchemaProcess as SchemaThread } from './io/schema-process.ts'
+export { SchemaProcess } from './io/schema-process.ts'
 export { serveTasks } from './io/serve-tasks.ts'
 export { parseJson } from './json/parse.ts'
 export { printJson } from './json/print.ts'
