@@ -34,7 +34,7 @@ await merge({
   // Loaded by threads of their own: packages/server/src/io/worker-thread.ts.
   'batch-worker': compiled('server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('server/dist/io/compaction-worker.js'),
-  'record-worker': compiled('console-api/dist/records/io/record-worker.js'),
+  'record-worker': compiled('console-api/dist/io/record-worker.js'),
   'schema-worker': compiled('schemas/dist/io/schema-worker.js'),
   'survey-worker': compiled('server/dist/io/survey-worker.js')
 })

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core'
 import { authorizer } from '../../packages/broker/test/support/acls.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { kafkaClient } from '../support/kafka.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
@@ -15,12 +15,13 @@ import { pressOn } from './support/keyboard.ts'
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs
 const browser = useBrowser()
 let cluster: TestCluster
-let admin: Admin
 
 const markup = '<img src=x onerror=alert(1)>'
 const open = (address: string): Promise<Page> => browser.open(consoleUrl(cluster, address))
 const ask = (method: string, path: string, json?: object) =>
   http(`${urlOf(cluster)}/console/api/${path}`, { method, json, headers: { 'x-gregor-console': '1' } })
+const asAdmin = (work: (admin: Admin) => Promise<unknown>) =>
+  withAdmin(kafkaClient(cluster.bootstrap.split(',')[0]!), work)
 const placed = (topic: string, ...all: number[][]) => ({
   topic,
   replicaAssignment: all.map((replicas, partition) => ({ partition, replicas }))
@@ -39,7 +40,7 @@ beforeAll(async () => {
   await cluster.start(2)
   await cluster.ready(60_000)
   const kafka = kafkaClient(cluster.bootstrap)
-  admin = kafka.admin()
+  const admin = kafka.admin()
   await admin.connect()
   const configEntries = [
     { name: 'retention.ms', value: '86400000' },
@@ -62,11 +63,9 @@ beforeAll(async () => {
   })
   await producer.disconnect()
   await admin.setOffsets({ groupId: markup, topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
-})
-afterAll(async () => {
   await admin.disconnect()
-  await cluster.dispose()
 })
+afterAll(() => cluster.dispose())
 
 describe('topics', () => {
   test('by keyboard: finds a topic with its figures, and reads it from both brokers', async () => {
@@ -172,6 +171,8 @@ test('partitions tell which replica is missing and why, and records what is left
   await goTo(page, '/topics/orders')
   await sees(page, 'No leader answers for orders-2')
   await seeColumn(page, 'Partition', ['0', '0', '0', '1'])
+  // kafkajs does nothing while a partition has no leader.
+  await ask('DELETE', 'topics/orders', {})
 })
 
 test('a user with one right sees what it allows, and which rights are missing', async () => {
@@ -183,16 +184,18 @@ test('a user with one right sees what it allows, and which rights are missing', 
     operation: AclOperationTypes.DESCRIBE,
     resourceType: AclResourceTypes.TOPIC
   }
-  await admin.createAcls({
-    acl: [
-      { ...rule, resourceName: 'salaries' },
-      { ...rule, resourceName: 'secret', principal: 'User:other' },
-      { ...rule, resourceName: 'kafka-cluster', resourceType: AclResourceTypes.CLUSTER, principal: 'User:other' }
-    ]
-  })
+  await asAdmin((admin) =>
+    admin.createAcls({
+      acl: [
+        { ...rule, resourceName: 'salaries' },
+        { ...rule, resourceName: 'secret', principal: 'User:other' },
+        { ...rule, resourceName: 'kafka-cluster', resourceType: AclResourceTypes.CLUSTER, principal: 'User:other' }
+      ]
+    })
+  )
   const page = await open('/topics')
-  await seeColumn(page, 'Topic', ['orders', 'salaries', 'stock'])
-  await seeColumn(page, 'Size', Array<string>(3).fill('no right: Describe'))
+  await seeColumn(page, 'Topic', ['salaries', 'stock'])
+  await seeColumn(page, 'Size', ['no right: Describe', 'no right: Describe'])
   await page.getByRole('link', { name: 'salaries' }).click()
   for (const right of ['Read', 'Write', 'Delete']) await sees(page, `No right: ${right} on topic salaries`)
   await checkPage(page, 'topic-denied')
@@ -209,7 +212,7 @@ test('a user with one right sees what it allows, and which rights are missing', 
     ].map((path) => ask('GET', path)),
     ...['', '/range', '/scan', '/tail', '/resend'].map((path) => ask('POST', records + path, {})),
     ...['topics/salaries', records].map((path) => ask('DELETE', path, {})),
-    ask('POST', 'topics/orders/records/resend', { to: 'salaries' }),
+    ask('POST', 'topics/stock/records/resend', { to: 'salaries' }),
     ask('PATCH', 'configs/topic/salaries', {})
   ]
   expect((await Promise.all(refused)).map(({ status }) => status)).toEqual(refused.map(() => 403))
@@ -217,14 +220,12 @@ test('a user with one right sees what it allows, and which rights are missing', 
 })
 
 test('5,000 topics show in pages, and the search looks through all', async () => {
-  for (let first = 0; first < 5000; first += 1000) {
-    const topics = Array.from({ length: 1000 }, (_, index) => placed(`many-${first + index}`, [1]))
-    await admin.createTopics({ topics, waitForLeaders: false, timeout: 60_000 })
-  }
+  const topics = Array.from({ length: 5000 }, (_, index) => placed(`many-${index}`, [1]))
+  await asAdmin((admin) => admin.createTopics({ topics, waitForLeaders: false, timeout: 60_000 }))
   const page = await open('/topics?search=many')
   await sees(page, '1 to 200 of 5,000')
   await page.locator('input[type=search]').fill('4999')
   await seeColumn(page, 'Topic', ['many-4999'])
   // Closing so many logs in order would take longer than the test.
   await killBroker(cluster, 1)
-}, 180_000)
+})

@@ -1,6 +1,5 @@
 import { sizeText } from '@gregor/base'
 import { count } from '@gregor/cli/format/table'
-import { duration } from '@gregor/cli/format/units'
 import type { TopicConfigValues } from '@gregor/config'
 import type { ConfigEffect } from './answers.ts'
 
@@ -37,7 +36,7 @@ function retention({ before, after, partitions, checkEveryMs }: TopicChange): Co
   if (!deletes(after)) return hasNewLimit ? remark('It has no effect until cleanup.policy includes delete.') : undefined
   if (deletes(before) && !hasNewLimit) return undefined
   const shares = partitions.map((partition) => lostShare(partition, after['retention.bytes']))
-  const soon = `within ${duration(checkEveryMs)}. Undoing the change does not bring them back.`
+  const soon = `within ${Math.ceil(checkEveryMs / 60_000)} min. Undoing the change does not bring them back.`
   if (shares.includes(undefined)) return harm(`Not all partitions could be measured. It may delete records ${soon}`)
   const lost = (figure: 'bytes' | 'records'): number =>
     Math.round(partitions.reduce((sum, partition, index) => sum + (partition[figure] ?? 0) * shares[index]!, 0))

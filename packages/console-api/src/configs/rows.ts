@@ -43,7 +43,7 @@ export function configRow(
     isOwn,
     fallback: isOwn ? fallbackOf(kind, config, sources) : { value: config.value, source },
     doc: config.documentation ?? '',
-    allowed: key === undefined ? 'any text' : describeAllowed(key),
+    allowed: key === undefined ? 'any text' : describeAllowed(key).replace(` to ${2n ** 63n - 1n}`, ' up'),
     choices: key === undefined ? null : choicesOf(key),
     isSecret: config.isSensitive,
     effect: isIdle ? 'none' : config.readOnly ? 'restart' : 'at once'

@@ -1,5 +1,5 @@
 import { logPlace } from '@gregor/cli/client/offsets'
-import { type Answer, eventStream, type HttpRequest, rights } from '@gregor/http'
+import { type Answer, eventStream, HttpError, type HttpRequest, rights } from '@gregor/http'
 import { Fields } from '../fields.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
@@ -26,7 +26,9 @@ export async function follow(request: HttpRequest): Promise<Answer> {
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 
   async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
-    const partitions = chosenPartitions(topicOf(request, rights.topic.read), fields)
+    const current = topicOf(request, rights.topic.read)
+    if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was created anew. Reload the page.`)
+    const partitions = chosenPartitions(current, fields)
     for (const { partition } of partitions) if (partition >= topic.partitions.length) tail.add(partition)
     const ends = await offsetsAt(session.cluster, partitions, logPlace.latest, options)
     const progress = await tail.advance(new Map(Array.from(ends, ([{ partition }, { offset }]) => [partition, offset])))

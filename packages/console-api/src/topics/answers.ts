@@ -25,8 +25,8 @@ export interface TopicFigures {
   readonly recordsPerSecond: number | null
   /** The largest timestamp; -1 without records. */
   readonly lastWriteMs: number | null
-  /** Worst lag first. */
-  readonly groups: readonly { readonly group: string; readonly lag: string | null }[]
+  /** Worst lag first. Null when none is known and a coordinator has not answered. */
+  readonly groups: readonly { readonly group: string; readonly lag: string | null }[] | null
 }
 
 export interface TopicFiguresList {
@@ -59,4 +59,12 @@ export interface TopicPartitionRow {
 export interface TopicPartitions {
   readonly partitions: readonly TopicPartitionRow[]
   readonly denied: { readonly bytes?: string | undefined; readonly why?: string | undefined }
+}
+
+/** In the words of `gregor why`. */
+export interface PartitionExplanation {
+  readonly acksAll: { readonly accepted: boolean; readonly text: string }
+  readonly replicas: readonly { readonly broker: number; readonly role: string; readonly note: string | null }[]
+  readonly move: string | null
+  readonly todo: readonly string[]
 }

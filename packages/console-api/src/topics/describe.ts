@@ -1,8 +1,17 @@
+import { wayText } from '@gregor/cli/commands/moves/move-text'
+import { explainPartition } from '@gregor/cli/commands/why/why'
 import { type HttpRequest, rights } from '@gregor/http'
 import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { healthOf } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './answers.ts'
+import type {
+  PartitionExplanation,
+  TopicList,
+  TopicPartitionRow,
+  TopicPartitions,
+  TopicRow,
+  TopicSummary
+} from './answers.ts'
 import { extentsOf } from './extents.ts'
 import { gapsOf } from './gaps.ts'
 import { configOf, topicOf } from './topic-of.ts'
@@ -80,4 +89,10 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
     partitions: partitions.map(rowOf),
     denied: { bytes, why: bytes ?? caller.lacks(rights.topic.describeConfigs, topic.name) }
   }
+}
+
+export async function explain({ session, param }: HttpRequest): Promise<PartitionExplanation> {
+  const { json } = await explainPartition(session, `${param('topic')}-${param('partition')}`)
+  const { acksAll, replicas, todo, move } = json
+  return { acksAll, replicas, todo, move: move && `It ${wayText(move)}.` }
 }

@@ -18,7 +18,7 @@ type Measured = Partial<Activity> & { readonly bytes: number | undefined }
 
 /** Size, rate, last write and readers of topics that the caller may describe. */
 export async function topicFigures(request: HttpRequest, topics: readonly TopicImage[]): Promise<TopicFiguresList> {
-  const [measured, { groups }] = await Promise.all([
+  const [measured, { groups, missing }] = await Promise.all([
     measureAll(
       request,
       topics.flatMap(({ partitions }) => partitions)
@@ -26,6 +26,7 @@ export async function topicFigures(request: HttpRequest, topics: readonly TopicI
     groupLags(request, { seconds: false })
   ])
   const readers = readersByTopic(groups)
+  const none = missing.length === 0 ? [] : null
   const figuresOf = ({ name, partitions }: TopicImage): TopicFigures => {
     const own = (figure: keyof Measured) => partitions.map((partition) => measured.get(partition)?.[figure])
     return {
@@ -33,7 +34,7 @@ export async function topicFigures(request: HttpRequest, topics: readonly TopicI
       bytes: combined(own('bytes'), (a, b) => a + b),
       recordsPerSecond: combined(own('recordsPerSecond'), (a, b) => a + b),
       lastWriteMs: combined(own('lastWriteMs'), (a, b) => Math.max(a, b)),
-      groups: (readers.get(name) ?? []).map(({ group, lag }) => ({ group, lag: lag === null ? null : String(lag) }))
+      groups: readers.get(name)?.map(({ group, lag }) => ({ group, lag: lag?.toString() ?? null })) ?? none
     }
   }
   return { topics: topics.map(figuresOf), denied: { bytes: request.caller.lacks(rights.cluster.describe) } }

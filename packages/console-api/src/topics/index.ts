@@ -1,8 +1,7 @@
-import { explainPartition } from '@gregor/cli/commands/why/why'
 import { json, rights, type Route } from '@gregor/http'
 import type { LocalNode } from '../vitals/vitals.ts'
 import { create, grow, remove, trim } from './change.ts'
-import { describePartitions, describeTopic, listTopics, visibleTopics } from './describe.ts'
+import { describePartitions, describeTopic, explain, listTopics, visibleTopics } from './describe.ts'
 import { topicFigures } from './figures.ts'
 import { topicOf } from './topic-of.ts'
 
@@ -59,8 +58,7 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     path: `${topic}/partitions/{partition}/why`,
     doc: 'Explains the state of a partition, as `gregor why` does.',
     right: 'Describe and DescribeConfigs on the topic, Describe on the cluster',
-    handle: async ({ session, param }) =>
-      json({ text: (await explainPartition(session, `${param('topic')}-${param('partition')}`)).text })
+    handle: async (request) => json(await explain(request))
   },
   {
     method: 'DELETE',

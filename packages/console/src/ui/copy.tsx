@@ -30,12 +30,15 @@ async function toClipboard(text: string): Promise<void> {
   if (!isDone) throw new Error('The browser does not allow copying. Select the text and copy it.')
 }
 
+/** A command may hold a whole record. All of it is copied. */
+const shownMax = 600
+
 /** A command to copy. Make `line` with `commandLine`. */
 export function Command({ line }: { readonly line: string }) {
   return (
     <div class="command">
       <CopyButton text={line} />
-      <code>{visible(line, { keepLines: true })}</code>
+      <code>{visible(line.length > shownMax ? `${line.slice(0, shownMax)}…` : line, { keepLines: true })}</code>
     </div>
   )
 }

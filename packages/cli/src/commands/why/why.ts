@@ -7,16 +7,25 @@ import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { configsOf } from '../configs/resources.ts'
 import { logDirsOf } from '../log-dirs.ts'
 import { wayText } from '../moves/move-text.ts'
-import { movesOf } from '../moves/moves.ts'
+import { type Move, movesOf } from '../moves/moves.ts'
 import { topicStates } from '../topics/partitions.ts'
-import { judgePartition, type ReplicaFacts } from './verdict.ts'
+import { judgePartition, type PartitionVerdict, type ReplicaFacts } from './verdict.ts'
 
 /** How long the growth of logs is measured. */
 const MEASURE_MS = 1000
 const throttledKeys = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas']
 
+interface Explanation extends PartitionVerdict {
+  readonly topic: string
+  readonly minInsyncReplicas: number
+  readonly move: Move | null
+}
+
 /** `gregor why TOPIC-PARTITION`. */
-export async function explainPartition({ cluster, clock, pause }: Session, name: string): Promise<Report> {
+export async function explainPartition(
+  { cluster, clock, pause }: Session,
+  name: string
+): Promise<Report & { readonly json: Explanation }> {
   const { topic, partition } = parseName(name)
   const [described] = await topicStates(cluster, [topic])
   const state = described?.partitions.find((candidate) => candidate.partition === partition)

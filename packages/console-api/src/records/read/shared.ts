@@ -1,6 +1,6 @@
-import { Gate } from '@gregor/base'
+import { Gates } from '@gregor/base'
 import type { Part } from '@gregor/http'
-import { RecordThread } from '../io/record-thread.ts'
+import { RecordThread } from '../../io/record-thread.ts'
 import { Pace, Seats } from './limits.ts'
 
 /** What all readers of a broker share. */
@@ -8,11 +8,11 @@ export interface Shared {
   readonly thread: RecordThread
   readonly pace: Pace
   readonly seats: Seats
-  /** Limits the slices that are in memory. */
-  readonly slices: Gate
+  /** Limits the slices in memory. Each principal has a gate, so that one who waits for a quota holds up nobody else. */
+  readonly slices: Gates<string>
 }
 
 export const shared: Part<Shared> = {
-  open: () => ({ thread: new RecordThread(), pace: new Pace(), seats: new Seats(), slices: new Gate(4) }),
+  open: () => ({ thread: new RecordThread(), pace: new Pace(), seats: new Seats(), slices: new Gates(4) }),
   close: ({ thread }) => thread.close()
 }

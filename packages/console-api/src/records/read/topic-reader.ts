@@ -28,6 +28,8 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
+  /** No row can show before each partition was read once, so that is done without rests. */
+  readonly #begun = new Set<number>()
   #restMs = 0
 
   constructor(request: HttpRequest, topic: TopicImage, options: Partial<ReadOptions> = {}) {
@@ -50,9 +52,9 @@ export class TopicReader {
   }
 
   async #read<Own extends Job>(job: Own, span: Span, order: ScanOrder = 'oldest'): Promise<JobResults[Own['kind']]> {
-    const { node, session, signal } = this.#request
+    const { node, caller, session, signal } = this.#request
     if (this.#restMs > 0) await session.pause(this.#restMs, signal)
-    return this.#shared.slices.run(async () => {
+    return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
       const slice = await this.#slicer.next(span, order)
       // Once here, and once in the thread.
@@ -62,7 +64,9 @@ export class TopicReader {
         return (await this.#work(job, slice)) as JobResults[Own['kind']]
       } finally {
         node.memory.answers.release(heldBytes)
-        this.#restMs = this.#shared.pace.restAfter(startMs, node.clock.monotonicMs())
+        const isPaced = this.#begun.has(span.partition)
+        this.#restMs = isPaced ? this.#shared.pace.restAfter(startMs, node.clock.monotonicMs()) : 0
+        this.#begun.add(span.partition)
       }
     })
   }

@@ -45,7 +45,8 @@ export function resendCommand({ topic, to, keepsPartition, records }: Resending)
     .map(({ partition, offset }) => `${partition}:${offset}`)
   return [
     `for at in ${places.join(' ')}; do`,
-    `  ${commandLine('gregor', 'consume', topic)} -p \${at%:*} --from \${at#*:} -n 1 --json`,
+    `  ${commandLine('gregor', 'consume', topic)} \\`,
+    `    -p \${at%:*} --from \${at#*:} -n 1 --json`,
     `done | jq -c 'del(.timestamp${keepsPartition ? '' : ', .partition'})' |`,
     `  ${produce(to)}`
   ].join('\n')

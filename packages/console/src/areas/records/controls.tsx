@@ -28,7 +28,7 @@ const starts = Object.entries({
 const scopes = Object.entries({ all: 'Anywhere', key: 'In keys', value: 'In values', headers: 'In headers' })
 const hashes = Object.entries({ murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' })
 const budgets = Object.entries({ 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' })
-const counts = ['10', '50', '200'].map((count) => [count, `${count} records`] as const)
+const counts = ['10', '50', '200'].map((count) => [count, count] as const)
 const formats = [
   ['auto', 'What fits best'],
   ['text', 'Text'],
@@ -85,7 +85,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
       <div class="toolbar">
         <SearchField
           label="Filter"
-          placeholder="Filter by text, field.path = value, or /pattern/"
+          placeholder="Filter: text, field.path = value, /pattern/"
           value={search.value}
           onChange={(text) => (search.value = text)}
         />

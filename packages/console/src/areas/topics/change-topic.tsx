@@ -51,7 +51,7 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
       <TextField
         numeric
         label="Partitions in all"
-        hint={`More than the ${before} that it has now.`}
+        hint={`It has ${plural(before, 'partition')} now.`}
         value={partitions}
         onChange={setPartitions}
       />

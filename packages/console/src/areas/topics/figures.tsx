@@ -54,8 +54,8 @@ export function LastWrite({ figures }: Props) {
 
 /** Links to the groups that are furthest behind. */
 export function Readers({ figures, max }: Props & { readonly max: number }) {
-  if (figures === undefined) return <Unknown />
-  const { groups } = figures
+  const groups = figures?.groups
+  if (groups == null) return <Unknown />
   if (groups.length === 0) return <span class="muted">none</span>
   return (
     <span class="row readers">

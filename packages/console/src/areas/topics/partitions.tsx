@@ -3,10 +3,7 @@ import {
   Badge,
   Button,
   type Column,
-  Command,
-  commandLine,
   countText,
-  Dialog,
   DialogButton,
   Loaded,
   path,
@@ -14,12 +11,12 @@ import {
   query,
   setQuery,
   Table,
-  TextBlock,
   Time,
   useResource
 } from '../../ui/index.ts'
 import { AddPartitions, DeleteRecords } from './change-topic.tsx'
 import { Count, Health, healthRank, Size, Unknown } from './figures.tsx'
+import { Why } from './why.tsx'
 
 export function Partitions({ topic }: { readonly topic: TopicSummary }) {
   const resource = useResource<TopicPartitions>(path`topics/${topic.name}/partitions`)
@@ -146,20 +143,10 @@ function Replicas({ row: { replicas, isr, leader } }: { readonly row: TopicParti
           <Badge key={id}>{id}</Badge>
         ) : (
           <Badge key={id} tone="warn">
-            {id} not in sync
+            {id} is missing
           </Badge>
         )
       )}
     </span>
-  )
-}
-
-function Why({ topic, partition }: { readonly topic: string; readonly partition: string }) {
-  const why = useResource<{ readonly text: string }>(path`topics/${topic}/partitions/${partition}/why`)
-  return (
-    <Dialog wide title={`Partition ${topic}-${partition}`} onClose={() => setQuery({ why: undefined })}>
-      <Loaded resource={why}>{({ text }) => <TextBlock label="Explanation" value={text} />}</Loaded>
-      <Command line={commandLine('gregor', 'why', `${topic}-${partition}`)} />
-    </Dialog>
   )
 }

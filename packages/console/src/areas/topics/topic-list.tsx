@@ -89,7 +89,7 @@ function Topics({ list }: { readonly list: TopicList }) {
 function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
   const byName = new Map(list?.topics.map((figures) => [figures.name, figures]))
   const of = ({ name }: TopicRow): TopicFigures | undefined => byName.get(name)
-  const lagOf = (topic: TopicRow) => of(topic)?.groups[0]?.lag
+  const lagOf = (topic: TopicRow) => of(topic)?.groups?.[0]?.lag
   return [
     { title: 'Topic', sortBy: ({ name }) => name, cell: (topic) => <Name topic={topic} /> },
     {
@@ -124,7 +124,7 @@ function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
     },
     {
       title: 'Groups',
-      sortBy: (topic) => of(topic)?.groups[0]?.group,
+      sortBy: (topic) => of(topic)?.groups?.[0]?.group,
       cell: (topic) => <Readers figures={of(topic)} max={1} />
     },
     { title: 'Worst lag', kind: 'number', sortBy: lagOf, cell: (topic) => <Count count={lagOf(topic)} /> }

@@ -91,5 +91,7 @@ function summaryOf({ partitions, replicas, keeps }: TopicSummary): string {
     ...(keeps.ms >= 0 && keeps.ms <= Number.MAX_SAFE_INTEGER ? [`for ${durationText(keeps.ms)}`] : []),
     ...(keeps.bytes >= 0 ? [`up to ${sizeText(keeps.bytes)} a partition`] : [])
   ]
-  return `${shape} · keeps ${what} ${(keeps.policy.includes('delete') && limits.join(', ')) || 'for ever'}`
+  const summary = `${shape} · keeps ${what} ${(keeps.policy.includes('delete') && limits.join(', ')) || 'for ever'}`
+  // No line ends between a number and its unit.
+  return summary.replaceAll(/(?<=\d) /g, '\u00A0')
 }

@@ -1,6 +1,6 @@
 import { HttpError } from '@gregor/http'
 import { BoundedWorker } from '@gregor/schemas'
-import type { Done, Task } from '../work/tasks.ts'
+import type { Done, Task } from '../records/work/tasks.ts'
 
 /** The deadline allows for a machine that leaves little time to a thread of low priority. */
 const limits = { deadlineMs: 30_000, waitMs: 60_000, idleMs: 60_000, heapMb: 256 }

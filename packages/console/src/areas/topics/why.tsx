@@ -1,0 +1,58 @@
+import type { PartitionExplanation } from '@gregor/console-api/answers'
+import {
+  Callout,
+  type Column,
+  Command,
+  commandLine,
+  Dialog,
+  Loaded,
+  path,
+  Sentence,
+  setQuery,
+  Status,
+  Table,
+  useResource
+} from '../../ui/index.ts'
+
+const columns: readonly Column<PartitionExplanation['replicas'][number]>[] = [
+  { title: 'Replica', kind: 'narrow', cell: ({ broker }) => <a href={path`#/brokers/${broker}`}>Broker {broker}</a> },
+  {
+    title: 'Role',
+    kind: 'narrow',
+    cell: ({ role }) => <Status tone={role === 'leader' || role === 'in sync' ? 'ok' : 'warn'}>{role}</Status>
+  },
+  { title: 'Details', kind: 'wide', cell: ({ note }) => note !== null && <Sentence value={note} /> }
+]
+
+export function Why({ topic, partition }: { readonly topic: string; readonly partition: string }) {
+  const why = useResource<PartitionExplanation>(path`topics/${topic}/partitions/${partition}/why`)
+  return (
+    <Dialog wide title={`Partition ${topic}-${partition}`} onClose={() => setQuery({ why: undefined })}>
+      <Loaded resource={why}>{(explanation) => <Explanation {...explanation} />}</Loaded>
+      <Command line={commandLine('gregor', 'why', `${topic}-${partition}`)} />
+    </Dialog>
+  )
+}
+
+function Explanation({ acksAll, replicas, move, todo }: PartitionExplanation) {
+  return (
+    <>
+      <Callout tone={acksAll.accepted ? 'info' : 'bad'}>
+        <Sentence value={`${acksAll.text}.`} /> {move}
+      </Callout>
+      <Table label="Replicas" columns={columns} rows={replicas} rowKey={({ broker }) => broker} />
+      {todo.length > 0 && (
+        <div class="field">
+          <h3>What to do</h3>
+          <ul>
+            {todo.map((step) => (
+              <li key={step}>
+                <Sentence value={`${step}.`} />
+              </li>
+            ))}
+          </ul>
+        </div>
+      )}
+    </>
+  )
+}
