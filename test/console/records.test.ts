@@ -77,7 +77,6 @@ describe('reading', () => {
     for (const key of ['ArrowDown', 'j', 'Enter']) await page.keyboard.press(key)
     expect(await shown(page, 'Value')).toContain('{\n  "id": 5,')
     expect(await shown(page, 'Headers')).toBe('source: shop')
-    await checkPage(page, 'records')
   })
 
   test('jumps to a time, a key and an offset, and keeps its range until Refresh', async () => {

@@ -220,8 +220,10 @@ test('a user with one right sees what it allows, and which rights are missing', 
 })
 
 test('5,000 topics show in pages, and the search looks through all', async () => {
-  const topics = Array.from({ length: 5000 }, (_, index) => placed(`many-${index}`, [1]))
-  await asAdmin((admin) => admin.createTopics({ topics, waitForLeaders: false, timeout: 60_000 }))
+  for (let first = 0; first < 5000; first += 2500) {
+    const topics = Array.from({ length: 2500 }, (_, index) => placed(`many-${first + index}`, [1]))
+    await asAdmin((admin) => admin.createTopics({ topics, waitForLeaders: false, timeout: 60_000 }))
+  }
   const page = await open('/topics?search=many')
   await sees(page, '1 to 200 of 5,000')
   await page.locator('input[type=search]').fill('4999')

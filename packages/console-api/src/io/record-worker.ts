@@ -3,14 +3,11 @@ import { serveTasks } from '@gregor/schemas'
 import { runTask, type Task } from '../records/work/tasks.ts'
 
 const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
-
-// Only Linux has a priority for each thread. Elsewhere this would slow the whole broker.
-let mayYield = process.platform === 'linux'
+const lowPriority = Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW)
 
 serveTasks(async (task: Task) => {
   const done = await runTask(task)
   // The first task loads code while somebody waits for a page. On a busy machine, that would take seconds at low priority.
-  if (mayYield) setPriority(Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW))
-  mayYield = false
+  if (getPriority() < lowPriority) setPriority(lowPriority)
   return done
 })

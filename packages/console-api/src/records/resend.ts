@@ -4,7 +4,6 @@ import { Fields } from '../fields.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { ResentRecords } from './answers.ts'
 import { TopicReader } from './read/topic-reader.ts'
-import type { RawRecord } from './work/tasks.ts'
 
 const recordsMax = 1000
 
@@ -23,7 +22,7 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
   let failure: string | null = null
   try {
     for (const { partition, offset } of places) {
-      const record = { ...withBuffers(await reader.copy(partition, offset)), ...(keepsPartition && { partition }) }
+      const record = { ...(await reader.copy(partition, offset)), ...(keepsPartition && { partition }) }
       const outcome = (await writeRecords(request, target, [record]))[0]!
       if ('error' in outcome) throw outcome.error
       written++
@@ -51,14 +50,4 @@ function placesOf(fields: Fields): { partition: number; offset: number }[] {
   return records
     .map((record) => ({ partition: record.integer('partition'), offset: record.offset('offset') }))
     .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
-}
-
-function withBuffers({ key, value, headers }: RawRecord) {
-  const view = (bytes: Uint8Array | null): Buffer | null =>
-    bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  return {
-    key: view(key),
-    value: view(value),
-    headers: headers.map((header) => ({ ...header, value: view(header.value) }))
-  }
 }

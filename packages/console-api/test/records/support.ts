@@ -2,7 +2,7 @@ import { batchesOf, buildRecordBatch, lastOffsetOf, type NewRecord } from '@greg
 import type { Sift } from '../../src/records/read/scan.ts'
 import { type FetchBatches, type Slice, Slicer } from '../../src/records/read/slices.ts'
 import { createDecoder } from '../../src/records/work/decode.ts'
-import { sift } from '../../src/records/work/sift.ts'
+import { batchesIn, sift } from '../../src/records/work/sift.ts'
 
 export type TestRecord = Partial<NewRecord> & { readonly offset: number }
 
@@ -23,14 +23,20 @@ export function batchOf(records: readonly TestRecord[]): Buffer {
 export function sliceOf(...stored: readonly Buffer[]): Slice {
   const bytes = Buffer.concat(stored)
   const batches = [...batchesOf(bytes)]
-  return { bytes, batches, span: { partition: 0, from: batches[0]!.baseOffset, to: batches.at(-1)!.lastOffset + 1 } }
+  return {
+    bytes,
+    positions: batches.map(({ position }) => position),
+    span: { partition: 0, from: batches[0]!.baseOffset, to: batches.at(-1)!.lastOffset + 1 }
+  }
 }
 
 /** Fetches from the batches of each partition, `batchesMax` at a time. */
-export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: number): FetchBatches {
+export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: number, startOffset = 0): FetchBatches {
   return (partition, offset) => {
+    if (offset < startOffset)
+      return Promise.resolve({ bytes: Buffer.alloc(0), batches: [], startOffset, nextOffset: startOffset })
     const slice = sliceOf(...logs[partition]!.filter((batch) => lastOffsetOf(batch) >= offset).slice(0, batchesMax))
-    return Promise.resolve({ ...slice, nextOffset: slice.span.to })
+    return Promise.resolve({ bytes: slice.bytes, batches: batchesIn(slice), startOffset, nextOffset: slice.span.to })
   }
 }
 

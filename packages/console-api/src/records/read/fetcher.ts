@@ -31,7 +31,7 @@ export function createFetcher(
       // Retention may pass a reader. What it has deleted is a gap like any other.
       const starts = await listOffsets(session.cluster, [{ topic: topic.name, partition }], logPlace.earliest)
       const start = starts.get(name)?.offset ?? -1
-      if (start > offset) return { bytes: new Uint8Array(), batches: [], nextOffset: start }
+      if (start > offset) return { bytes: Buffer.alloc(0), batches: [], startOffset: start, nextOffset: start }
     }
     checked(fetched?.errorCode ?? ErrorCode.NONE, `${name} cannot be read at offset ${offset}`)
     if (fetched === undefined || fetched.nextOffset <= offset) {
@@ -39,7 +39,8 @@ export function createFetcher(
         `${name} gives no records at offset ${offset} now: a quota or an open transaction holds them back`
       )
     }
-    return { bytes: fetched.records.bytes, batches: fetched.records.batches, nextOffset: fetched.nextOffset }
+    const { records, logStartOffset, nextOffset } = fetched
+    return { bytes: records.bytes, batches: records.batches, startOffset: logStartOffset, nextOffset }
   }
 
   // All partitions share the patience, or each of a dead broker's would be waited for.

@@ -3,7 +3,7 @@ const workShare = 1 / 5
 /** So much work may be done without a rest: a page of records never waits. */
 const burstMs = 150
 /** A longer slice has waited for something, and has not worked. */
-const sliceMsMax = 200
+const sliceMsMax = 50
 
 /** Makes readers rest in proportion to their work. A busy broker takes longer for a slice, so they rest longer there. */
 export class Pace {

@@ -1,11 +1,11 @@
 import { Gates } from '@gregor/base'
 import type { Part } from '@gregor/http'
-import { RecordThread } from '../../io/record-thread.ts'
+import { RecordProcess } from '../../io/record-process.ts'
 import { Pace, Seats } from './limits.ts'
 
 /** What all readers of a broker share. */
 export interface Shared {
-  readonly thread: RecordThread
+  readonly worker: RecordProcess
   readonly pace: Pace
   readonly seats: Seats
   /** Limits the slices in memory. Each principal has a gate, so that one who waits for a quota holds up nobody else. */
@@ -13,6 +13,6 @@ export interface Shared {
 }
 
 export const shared: Part<Shared> = {
-  open: () => ({ thread: new RecordThread(), pace: new Pace(), seats: new Seats(), slices: new Gates(4) }),
-  close: ({ thread }) => thread.close()
+  open: () => ({ worker: new RecordProcess(), pace: new Pace(), seats: new Seats(), slices: new Gates(4) }),
+  close: ({ worker }) => worker.close()
 }

@@ -5,20 +5,25 @@ import type { Span } from './range.ts'
 /** One fetch asks for this much, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
 export const sliceBytes = 256 << 10
 
-/** Batches as they are stored. */
-export interface Batches {
-  readonly bytes: Uint8Array
+interface Fetched {
+  readonly bytes: Buffer
   /** Without markers and aborted transactions. */
   readonly batches: readonly BatchHeader[]
+  /** Of the log. The first batch may have deleted records before it. */
+  readonly startOffset: number
+  /** Always beyond the offset that was asked for, also where records are gone. */
+  readonly nextOffset: number
 }
 
-/** All batches that have records of a span. */
-export interface Slice extends Batches {
+export type FetchBatches = (partition: number, offset: number) => Promise<Fetched>
+
+/** The batches that have the records of a span, as they are stored. */
+export interface Slice {
   readonly span: Span
+  readonly bytes: Buffer
+  /** Where each batch begins. Thousands of headers would take milliseconds to send to the worker. */
+  readonly positions: readonly number[]
 }
-
-/** Fetches from an offset on. `nextOffset` is always beyond it, also where records are gone. */
-export type FetchBatches = (partition: number, offset: number) => Promise<Batches & { readonly nextOffset: number }>
 
 const firstStep = 64
 /** A step back aims at this part of a fetch, since records differ in size. */
@@ -54,7 +59,8 @@ export class Slicer {
         step = Math.min(to - fetched.nextOffset, fill * (fetched.nextOffset - offset))
         continue
       }
-      const from = Math.max(span.from, Math.min(offset, fetched.batches[0]?.baseOffset ?? offset))
+      if (fetched.startOffset >= to) return sliceOf(fetched, span)
+      const from = Math.max(span.from, fetched.startOffset, Math.min(offset, fetched.batches[0]?.baseOffset ?? offset))
       const slice = sliceOf(fetched, { partition, from, to })
       this.#steps.set(partition, (to - from) * Math.min(growthMax, (fill * sliceBytes) / slice.bytes.length))
       return slice
@@ -62,8 +68,12 @@ export class Slicer {
   }
 }
 
-function sliceOf(fetched: Batches, span: Span): Slice {
+function sliceOf(fetched: Fetched, span: Span): Slice {
   const batches = fetched.batches.filter(({ baseOffset }) => baseOffset < span.to)
   const last = batches.at(-1)
-  return { span, batches, bytes: fetched.bytes.subarray(0, last === undefined ? 0 : last.position + last.sizeBytes) }
+  return {
+    span,
+    positions: batches.map(({ position }) => position),
+    bytes: fetched.bytes.subarray(0, last === undefined ? 0 : last.position + last.sizeBytes)
+  }
 }

@@ -21,7 +21,7 @@ export interface ReadOptions {
 const schemasMax = 500
 const batchBytesMax = 128 << 20
 
-/** Reads records of a topic for one request: it fetches slices, has the thread open them, and rests in between. */
+/** Reads records of a topic for one request: it fetches slices, has the worker open them, and rests in between. */
 export class TopicReader {
   readonly #request: HttpRequest
   readonly #shared: Shared
@@ -57,7 +57,7 @@ export class TopicReader {
     return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
       const slice = await this.#slicer.next(span, order)
-      // Once here, and once in the thread.
+      // Once here, and once in the worker.
       const heldBytes = 2 * slice.bytes.length
       node.memory.answers.take(heldBytes)
       try {
@@ -71,13 +71,13 @@ export class TopicReader {
     })
   }
 
-  /** Only the thread sees which schemas records name. The job is done again for as long as the registry has some of them. */
+  /** Only the worker sees which schemas records name. The job is done again for as long as the registry has some of them. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > schemasMax) this.#schemas.clear()
     const bytesMax = Math.min(batchBytesMax, this.#request.node.memory.answers.bytesMax)
     const task = { job, slice, readAs: this.#readAs, schemas: this.#schemas, batchBytesMax: bytesMax }
     for (let mayLearn = true; ;) {
-      const { result, wanted } = await this.#shared.thread.run(task)
+      const { result, wanted } = await this.#shared.worker.run(task)
       if (!result.ok) throw new HttpError(422, result.error)
       if (wanted.length === 0 || !mayLearn) return result.value
       const learned = await Promise.all(wanted.map(async (tag) => [tagText(tag), await this.#lookUp(tag)] as const))

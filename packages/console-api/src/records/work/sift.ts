@@ -1,4 +1,4 @@
-import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
+import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError, readBatchHeader } from '@gregor/protocol'
 import type { RecordRow, ScanOrder } from '../answers.ts'
 import type { Span } from '../read/range.ts'
 import type { Sifted } from '../read/scan.ts'
@@ -41,7 +41,7 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
     edge: isForward ? offset + 1 : offset
   })
 
-  for (const batch of isForward ? slice.batches : slice.batches.toReversed()) {
+  for (const batch of isForward ? batchesIn(slice) : batchesIn(slice).toReversed()) {
     const own = { ...span, from: Math.max(span.from, batch.baseOffset), to: Math.min(span.to, batch.lastOffset + 1) }
     const part = isForward ? own : { ...own, from: Math.max(own.from, own.to - heldMax) }
     try {
@@ -62,9 +62,12 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
   return endAfter(isForward ? span.to - 1 : span.from)
 }
 
+export const batchesIn = ({ bytes, positions }: Slice): BatchHeader[] =>
+  positions.map((at) => readBatchHeader(bytes, at))
+
 /** The records of a batch that lie in the span of its slice. */
 export function recordsIn({ bytes, span }: Slice, batch: BatchHeader, bytesMax: number): ReturnType<typeof openBatch> {
-  const opened = openBatch(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), batch, { bytesMax, headersMax })
+  const opened = openBatch(bytes, batch, { bytesMax, headersMax })
   return { bytes: opened.bytes, records: within(opened.records, span) }
 }
 

@@ -8,18 +8,14 @@ import { createDecoder, type Decode, type Side } from './decode.ts'
 import { compileFilter, type Filter } from './filter.ts'
 import { openRecord } from './open.ts'
 import { Codecs, type KnownSchemas, SchemaDecoder } from './schema-decoder.ts'
-import { recordsIn, sift } from './sift.ts'
+import { batchesIn, recordsIn, sift } from './sift.ts'
 
 export type Job =
   | { readonly kind: 'sift'; readonly filter: Filter; readonly order: ScanOrder; readonly rowsMax: number }
   | { readonly kind: 'open' }
   | { readonly kind: 'copy' }
 
-export interface RawRecord {
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
-}
+export type RawRecord = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
 /** `open` and `copy` take the first record of the slice, if it has one. */
 export interface JobResults {
@@ -44,7 +40,7 @@ export interface Done {
 
 let codecs: Codecs | undefined
 
-/** All that opens records. It takes as long as their writers like, so it belongs in a thread. */
+/** All that opens records. It takes as long as their writers like, so it belongs in a worker. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
   // Loading the formats takes longer than a page of records without schemas does.
@@ -66,9 +62,10 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
     const matches = compileFilter(job.filter, decode)
     return matches.ok ? ok(sift(slice, { ...job, batchBytesMax, decode, matches: matches.value })) : matches
   }
-  const [record] = slice.batches[0] === undefined ? [] : recordsIn(slice, slice.batches[0], batchBytesMax).records
+  const [batch] = batchesIn(slice)
+  const [record] = batch === undefined ? [] : recordsIn(slice, batch, batchBytesMax).records
   if (record === undefined) return ok(undefined)
-  if (job.kind === 'copy') return ok(copyOf(record))
+  if (job.kind === 'copy') return ok({ key: record.key, value: record.value, headers: record.headers })
   return ok(openRecord(slice.span.partition, record, decode, exactDecoder(readAs, schemas)))
 }
 
@@ -78,14 +75,4 @@ function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): D
   return createDecoder({ key: exact(key), value: exact(value) }, (data, header) =>
     schemas.decode(data, header, 'wrapped')
   )
-}
-
-/** A view would take its whole batch out of the thread. */
-function copyOf({ key, value, headers }: KafkaRecord): RawRecord {
-  const own = (bytes: Buffer | null): Uint8Array | null => bytes && new Uint8Array(bytes)
-  return {
-    key: own(key),
-    value: own(value),
-    headers: headers.map((header) => ({ ...header, value: own(header.value) }))
-  }
 }

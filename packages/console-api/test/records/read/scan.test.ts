@@ -92,6 +92,18 @@ describe('a scan', () => {
     expect(asked).toEqual([936])
   })
 
+  test.each(['newest', 'oldest'] as const)(
+    '%s first shows no deleted record, though its batch is still there',
+    async (order) => {
+      const batch = batchOf(Array.from({ length: 200 }, (_, offset) => ({ offset, value })))
+      const report = await scan(
+        { ...plenty, order, range: parseRange('0:0-200') },
+        sifterOf(fetcherOf([[batch]], 1, 197))
+      )
+      expect(report).toMatchObject({ stop: 'end', rows: { length: 3 } })
+    }
+  )
+
   test('of nothing ends without a fetch', async () => {
     const report = await scan({ ...plenty, range: parseRange('0:7-7') }, () => Promise.reject(new Error('fetched')))
     expect(report).toMatchObject({ stop: 'end', rows: [] })

@@ -2,23 +2,21 @@ import { HttpError } from '@gregor/http'
 import { BoundedWorker } from '@gregor/schemas'
 import type { Done, Task } from '../records/work/tasks.ts'
 
-/** The deadline allows for a machine that leaves little time to a thread of low priority. */
+/** The deadline allows for a machine that leaves little time to a worker of low priority. */
 const limits = { deadlineMs: 30_000, waitMs: 60_000, idleMs: 60_000, heapMb: 256 }
 
-/** Decompresses, decodes and filters away from the event loop. The thread exists only while somebody reads. */
-export class RecordThread {
+/** Decompresses, decodes and filters in a child process, which exists only while somebody reads. */
+export class RecordProcess {
   readonly #worker = new BoundedWorker<Task>(
     new URL(`./record-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url),
     limits
   )
 
   async run(task: Task): Promise<Done> {
-    // A view would take the whole buffer behind it to the thread.
-    const slice = { ...task.slice, bytes: new Uint8Array(task.slice.bytes) }
-    const done = await this.#worker.ask<Done>({ ...task, slice })
+    const done = await this.#worker.ask<Done>(task)
     if (done.ok) return done.value
     if (done.error.kind === 'busy') throw new HttpError(503, 'The broker is busy with other records. Try again.')
-    const { partition, from } = slice.span
+    const { partition, from } = task.slice.span
     throw new HttpError(
       422,
       `The records near offset ${from} of partition ${partition} need too much time or memory. Read them as hex, or use a simpler filter.`
