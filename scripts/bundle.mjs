@@ -31,7 +31,7 @@ const unused = ['@grpc/proto-loader']
 await merge({
   cli: compiled('server/dist/cli.js'),
   ...libraries('.js'),
-  // Loaded by threads of their own: packages/server/src/io/worker-thread.ts.
+  // Loaded by threads or processes of their own.
   'batch-worker': compiled('server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('server/dist/io/compaction-worker.js'),
   'record-worker': compiled('console-api/dist/io/record-worker.js'),

@@ -21,7 +21,7 @@ export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
   // All that `gregor dev` needs before it starts brokers.
   { name: 'address', test: compiled('base/address', 'server/dev/(?:layout|io/broker-process)') },
-  // For brokers, their threads and the commands. The threads for schemas share the reader of Protobuf with gRPC.
+  // For brokers, their threads and the commands. The workers for schemas share the reader of Protobuf with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // What a process needs that starts brokers and is none.
   { name: 'host', test: compiled('server/(?:host|server-command)') },

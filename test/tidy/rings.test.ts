@@ -9,7 +9,7 @@ const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] 
   { pattern: /\bset(?:Timeout|Interval|Immediate)\(/, instead: 'the Scheduler port' },
   { pattern: /\bprocess\.nextTick\(/, instead: 'the Scheduler port' },
   { pattern: /'node:(?:fs|net|tls|http|https|http2|child_process|dgram|dns|timers|worker_threads)/, instead: 'a port' },
-  { pattern: /'(?:@grpc\/grpc-js|level|prom-client|pino|pino-pretty)'/, instead: 'a port' }
+  { pattern: /(?:from |import\()'(?:@grpc\/grpc-js|level|prom-client|pino|pino-pretty)'/, instead: 'a port' }
 ]
 
 /** The composition root and what a person runs: they wire the adapters. */

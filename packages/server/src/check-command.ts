@@ -51,7 +51,7 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
 const furtherProcess = (config: NodeConfig): Row[] => [
   ['', ''],
   ...placeInCluster(config).slice(0, 1),
-  ...addresses(config).filter(([what]) => what !== 'metrics'),
+  ...addresses(config).filter(([what]) => what !== 'metrics' && what !== 'console'),
   ...folders(config)
 ]
 
