@@ -17,7 +17,7 @@ export interface Language<Schema> {
   codec(schema: Schema): Codec
 }
 
-export interface Description {
+interface Description {
   readonly text: string
   /** A text that is equal for schemas with the same content. */
   readonly content: string

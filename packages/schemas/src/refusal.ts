@@ -7,7 +7,7 @@ import type { Outcome, SchemaFault } from './types.ts'
 const MESSAGE_LENGTH_MAX = 1000
 
 /** Leaves a walk through a schema or a payload from any depth. `attempt` makes an outcome of it. */
-export class Refusal extends Error {
+class Refusal extends Error {
   readonly kind: SchemaFault['kind']
 
   constructor(kind: SchemaFault['kind'], message: string) {

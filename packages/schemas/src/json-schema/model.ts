@@ -31,7 +31,7 @@ export const childKeywords = [
   'then',
   'else'
 ] as const
-export type ChildKeyword = (typeof childKeywords)[number]
+type ChildKeyword = (typeof childKeywords)[number]
 
 /** A schema or a part of one, in the terms of draft 2020-12 whatever its own draft. References make it a graph. */
 export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partial<Record<ChildKeyword, Shape>> {

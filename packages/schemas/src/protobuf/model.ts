@@ -84,7 +84,7 @@ export interface Option {
 /** A word is a number, a boolean or the name of an enum's value. */
 export type OptionValue = { word: string } | { bytes: Buffer } | { items: OptionValue[] } | { members: Option[] }
 
-export const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extensions: [] })
+const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extensions: [] })
 export const emptyFile = (): ProtoFile => ({ ...emptyScope(), package: '', imports: [], services: [] })
 export const emptyEnum = (name: string): Enum => ({
   name,
