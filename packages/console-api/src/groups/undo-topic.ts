@@ -1,12 +1,12 @@
 import { checked } from '@gregor/cli/client/checked'
-import { fetchRecords } from '@gregor/cli/client/fetch'
+import { FetchedRecords, fetchRecords } from '@gregor/cli/client/fetch'
 import { listOffsets } from '@gregor/cli/client/offsets'
 import { found } from '@gregor/cli/commands/consume/start'
 import { createTopic } from '@gregor/cli/commands/topics/create'
 import { CommandError } from '@gregor/cli/faults'
 import type { Session } from '@gregor/cli/session'
 import type { HttpNode } from '@gregor/http'
-import { buildRecordBatch, type KafkaRecord } from '@gregor/protocol'
+import { buildRecordBatch, compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import { asBroker } from '../as-broker.ts'
 import { movesBytesMax } from './moves.ts'
@@ -17,6 +17,7 @@ const keptMs = 24 * 3_600_000
 const replicasMax = 3
 const config = {
   'cleanup.policy': 'delete',
+  'compression.type': 'producer',
   'retention.ms': String(keptMs),
   'retention.bytes': '-1',
   'max.message.bytes': String(2 * movesBytesMax),
@@ -53,11 +54,20 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
       const [fetched] = await fetchRecords(leader, [{ ...place, offset }], { waitMs: 0, bytesMax: 256 << 10 })
       if (fetched === undefined) return
       checked(fetched.errorCode, `topic ${place.topic}`)
-      for (const record of fetched.records) visit(record)
+      for (const record of uncompressed(fetched.records)) visit(record)
       if (fetched.nextOffset === offset || fetched.nextOffset >= fetched.highWatermark) return
       offset = fetched.nextOffset
     }
   })
+}
+
+/** Compressed batches are from some client, and may take long to unpack. */
+function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
+  return new FetchedRecords(
+    bytes,
+    batches.filter(({ attributes }) => compressionOf(attributes) === 0),
+    fromOffset
+  )
 }
 
 const exists = (node: HttpNode): boolean => node.metadata.image.topicByName(place.topic) !== undefined

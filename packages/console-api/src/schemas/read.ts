@@ -19,10 +19,11 @@ export async function listSubjects(request: HttpRequest): Promise<SubjectsAnswer
 export async function describeSubject(request: HttpRequest, subject: string): Promise<SubjectAnswer> {
   const { caller, node } = request
   const registry = new RegistryClient(request)
-  const [live = [], level, ownLevel = null, { mode }] = await Promise.all([
+  const [live = [], level, { configs }, { mode }] = await Promise.all([
     registry.find<number[]>('GET', url`/subjects/${subject}/versions`),
     registry.levelInForce(subject),
-    registry.level(url`/config/${subject}`),
+    // The API does not tell a level of the subject's own from one that it inherits.
+    registryOf(node).store.current(),
     registry.ask<{ mode: string }>('GET', url`/mode/${subject}?defaultToGlobal=true`)
   ])
   const all = await registry.ask<number[]>('GET', url`/subjects/${subject}/versions?deleted=true`)
@@ -34,7 +35,7 @@ export async function describeSubject(request: HttpRequest, subject: string): Pr
     deleted: live.length === 0,
     latest: await schemaText(registry, { subject, version: live.at(-1) ?? all.at(-1)! }),
     level,
-    ownLevel,
+    ownLevel: configs.get(subject)?.compatibilityLevel ?? null,
     mode,
     topic: node.metadata.image.topicByName(topic)?.name ?? null,
     denied: Object.fromEntries(

@@ -41,11 +41,6 @@ export class RegistryClient {
     }
   }
 
-  /** The compatibility level at the address of a config. */
-  async level(url: string): Promise<string | undefined> {
-    return (await this.find<{ compatibilityLevel?: string }>('GET', url))?.compatibilityLevel
-  }
-
   async levelInForce(subject?: string): Promise<string> {
     const address = subject === undefined ? '/config' : url`/config/${subject}?defaultToGlobal=true`
     return (await this.ask<{ compatibilityLevel: string }>('GET', address)).compatibilityLevel

@@ -26,7 +26,7 @@ test('a verdict names the deciding rule, and the addresses for which it is diffe
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,
     sentence: 'User:alice has the right Write on topic orders.',
-    reason: 'The ACL that decides: Allow User:alice: Write on topic ord….',
+    reason: 'The ACL that decides: Allow User:alice: Write on topics that begin with ord.',
     exceptFrom: ['10.0.0.9']
   })
   expect(verdictOf(rules, acl({ host: '10.0.0.9' }))).toMatchObject({ allowed: false, exceptFrom: [] })

@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
 import { asApiError } from '../io/api.ts'
 import { session } from '../io/connection.ts'
+import { visible } from './hidden-characters.ts'
 import { Icon, type IconName } from './icon.tsx'
 import { notify } from './notify.ts'
 import { Text } from './text.tsx'
@@ -62,7 +63,7 @@ export function Button(props: ButtonProps) {
         type={submit ? 'submit' : 'button'}
         class={`button ${kind}${small ? ' small' : ''}`}
         title={reason}
-        aria-label={props.label}
+        aria-label={props.label && visible(props.label)}
         aria-expanded={props.expanded}
         aria-disabled={isOff || undefined}
         aria-describedby={reason === undefined ? undefined : reasonId}

@@ -66,16 +66,18 @@ const resourceWords: Readonly<Record<number, string>> = {
   [AclResourceType.delegationToken]: 'delegation token'
 }
 
+const typeText = (code: number): string => resourceWords[code] ?? wordOf(AclResourceType, code).toLowerCase()
+
 export function resourceText({ resourceType, resourceName }: NamedResource): string {
   if (resourceType === AclResourceType.cluster) return 'the cluster'
-  return `${resourceWords[resourceType] ?? wordOf(AclResourceType, resourceType).toLowerCase()} ${resourceName}`
+  return `${typeText(resourceType)} ${resourceName}`
 }
 
 /** One ACL in words. */
 export function aclSentence(acl: Acl): string {
   const { patternType, resourceName, principal, host, operation, permission } = acl
   const prefixed = patternType === AclPatternType.prefixed
-  const what = prefixed ? resourceText({ ...acl, resourceName: `${resourceName}…` }) : resourceText(acl)
+  const what = prefixed ? `${typeText(acl.resourceType)}s that begin with ${resourceName}` : resourceText(acl)
   const from = host === '*' ? '' : ` from ${host}`
   return `${permissionText(permission)} ${principal}: ${operationText(operation)} on ${what}${from}`
 }

@@ -33,7 +33,11 @@ export async function givePassword(name: string, { replace = false } = {}): Prom
     place.remove()
   }
   // The dialog that asked closes first, and gives the focus back.
-  after(0, () => render(<PasswordOnce {...answer} onClose={close} />, place))
+  after(0, () => {
+    render(<PasswordOnce {...answer} onClose={close} />, place)
+    // A second press of Enter then copies the password, and does not close it away.
+    place.querySelector<HTMLElement>('.command button')?.focus()
+  })
 }
 
 function PasswordOnce({ name, password, mechanisms, onClose }: PasswordAnswer & { readonly onClose: () => void }) {

@@ -50,7 +50,7 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
   const text =
     left === undefined
       ? 'Nobody reads for it, unless its consumers assign their partitions themselves.'
-      : `The last one went ${durationText(Math.max(1000, nowMs - left.atMs))} ago: ${left.detail}.`
+      : `The last one left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
 }
 

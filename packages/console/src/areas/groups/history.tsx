@@ -50,7 +50,7 @@ export function History({ group: { history, coordinator } }: { readonly group: G
         empty={empty}
       />
       <small>
-        The history begins at <Time ms={sinceMs} />, when broker {coordinator} became the coordinator.
+        The newest events since <Time ms={sinceMs} />, when broker {coordinator} became the coordinator.
       </small>
     </>
   )

@@ -75,7 +75,7 @@ export function Register({ after: base, onClose }: { readonly after?: SchemaText
         )}
         <Segments label="Type" options={types} {...bound(type)} />
       </div>
-      <TextField label="Schema" mono rows={12} placeholder={examples[type.value]} {...bound(text)} />
+      <TextField label="Schema" mono rows={10} placeholder={examples[type.value]} {...bound(text)} />
       <div role="status">
         <Previewed preview={trial} idle="The schema is checked as you type.">
           {(answer) => <Outcome {...answer} />}

@@ -67,7 +67,7 @@ const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<Transa
       </>
     )
   },
-  { title: 'State', cell: (row) => <Age {...row} /> },
+  { title: 'State', kind: 'narrow', cell: (row) => <Age {...row} /> },
   { title: 'Who waits', kind: 'wide', cell: ({ holds }) => <Holds holds={holds} /> },
   { title: 'Groups', cell: ({ groups }) => <NameLinks area="groups" names={groups} /> },
   {

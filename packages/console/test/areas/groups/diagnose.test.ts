@@ -44,7 +44,7 @@ test.each<[string, Partial<GroupPartition>, Partial<GroupAnswer>]>([
   ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
   ['No member has orders-0', { member: null }, {}],
   ['waits for it in orders-0', { heldAt: '5' }, {}],
-  ['went 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],
+  ['left 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],
   ['5 times in 10 min', {}, { history: leaves(5, 1000) }]
 ])('it tells: %s', (words, partition, group) => {
   expect(told(partition, group)).toEqual([expect.stringContaining(words)])
