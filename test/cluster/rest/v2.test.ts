@@ -55,7 +55,7 @@ describe('writing', () => {
     expect(await post('"value_schema_id":999,')).toMatchObject(refused(422, 42205, '999'))
     expect((await curl.post(`/v1/topics/${format}?schema=latest&key=plain`, value)).json.offset).toBe(2)
     const records = await read(await assigned(format, { format }))
-    expect(records.json).toMatchObject([{}, { value: null }, { key: 'plain', value: JSON.parse(value) }])
+    expect(records.json).toMatchObject([{}, { value: null }, { key: btoa('plain'), value: JSON.parse(value) }])
     expect(records.text).toContain(`"value":${value}`)
     expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
   })

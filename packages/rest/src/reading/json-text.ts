@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 
 /** Larger data counts as binary: parsing and escaping take many times its memory, and stop the event loop. */
-const textBytesMax = 4 << 20
+export const textBytesMax = 4 << 20
 
 /** The bytes as one line, if they are JSON. Numbers, repeated keys and their order stay as they were written. */
 export function asJsonLine(bytes: Buffer): string | undefined {

@@ -11,7 +11,7 @@ import type { Encoder } from '../schemas/encoder.ts'
 import { nextTurn } from '../waiting.ts'
 import type { OutgoingRecord, TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
 
-/** A file of up to this size is checked completely before its first record is written. */
+/** A small file is checked completely before its first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
 const linesPerTurn = 1000
 /** A shorter body holds about as much memory as its connection. */

@@ -3,7 +3,7 @@ import type { FetchPosition } from '@gregor/cli/client/fetch'
 import { partitionText } from '@gregor/cli/client/partitions'
 import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { asBase64, asJsonLine, asText } from '../reading/json-text.ts'
+import { asBase64, asJsonLine, textBytesMax } from '../reading/json-text.ts'
 import { bytesOf, type ReadRecord, type RecordReader } from '../reading/record-reader.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
@@ -67,8 +67,8 @@ export class Page {
         RestCode.misfit,
         `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or go on at offset ${offset + 1}.`
       )
-    // Most topics have plain text as keys, whatever their values are.
-    const keyText = key.ok ? key.value : asText(record.key!)
+    // Most topics have plain keys, whatever their values are. Clients of Karapace expect them in base64.
+    const keyText = key.ok ? key.value : asBase64(record.key!)
     const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
     this.#items.push(item)
     this.#textBytes += item.length
@@ -81,7 +81,7 @@ export class Page {
     const show = this.#format === 'binary' ? asBase64 : asJsonLine
     return records.map(({ [field]: bytes }) => {
       const text = bytes === null ? 'null' : show(bytes)
-      return text === undefined ? err('it is not JSON of at most 4 MiB') : ok(text)
+      return text === undefined ? err(bytes!.length > textBytesMax ? 'it is too large' : 'it is not JSON') : ok(text)
     })
   }
 }

@@ -65,7 +65,8 @@ async function columnOf(
     const code = field === 'key' ? RestCode.noKeySchema : RestCode.noValueSchema
     throw refusal(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
   }
-  const encoder = await Encoder.find(request, { field, type: schemaTypeOf[format], id, text })
+  // An id brings its own type, so that keys and values can differ in theirs.
+  const encoder = await Encoder.find(request, id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id })
   return {
     data: await encoder.encodeOrFail(texts, (index) => `"records[${index}].${field}"`),
     schemaId: encoder.schema.id
