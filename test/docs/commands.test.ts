@@ -29,6 +29,7 @@ const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json'])
 const runPages = [
   'README.md',
   'docs/getting-started.md',
+  'docs/http.md',
   'docs/operations.md',
   'docs/schema-registry.md',
   'docs/security.md',
@@ -36,7 +37,7 @@ const runPages = [
 ]
 
 /** Pages that speak of a cluster that is there already. */
-const withCluster = new Set(['docs/operations.md', 'docs/schema-registry.md'])
+const withCluster = new Set(['docs/http.md', 'docs/operations.md', 'docs/schema-registry.md'])
 
 let session: Session | undefined
 afterEach(async () => {

@@ -66,7 +66,10 @@ async function columnOf(
     throw refusal(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
   }
   // An id brings its own type, so that keys and values can differ in theirs.
-  const encoder = await Encoder.find(request, id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id })
+  const encoder = await Encoder.find(
+    request,
+    id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }
+  )
   return {
     data: await encoder.encodeOrFail(texts, (index) => `"records[${index}].${field}"`),
     schemaId: encoder.schema.id
