@@ -1,4 +1,5 @@
 import { Gate, groupBy } from '@gregor/base'
+import { partitionText } from '@gregor/cli/client/partitions'
 import { BatchSender, RefusedError, type Written } from '@gregor/cli/commands/produce/batch-sender'
 import { partitionOfKey } from '@gregor/cli/commands/produce/partitioner'
 import { brokerConfigSources, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
@@ -51,12 +52,18 @@ export class TopicWriter {
   private constructor(context: Context, topic: Topic) {
     this.topic = topic
     this.#context = context
+    const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0)
     this.#sender = new BatchSender(context.session, topic.name, {
       acks: -1,
       retryMs: patienceMs,
-      until: context.signal
+      until: context.signal,
+      leaders: new Map(
+        led.map(({ partitionIndex: partition, leaderId }) => [
+          partitionText({ topic: topic.name, partition }),
+          leaderId
+        ])
+      )
     })
-    const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0)
     this.#keylessPartition = led.length === 0 ? 0 : led[context.node.random.int(led.length)]!.partitionIndex
   }
 

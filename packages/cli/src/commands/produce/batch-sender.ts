@@ -20,6 +20,8 @@ export interface SenderOptions {
   readonly retryMs: number
   /** Nothing is tried again after it has aborted. */
   readonly until?: AbortSignal
+  /** By `partitionText`, where the caller has just looked them up. */
+  readonly leaders?: ReadonlyMap<string, number>
 }
 
 export interface Producer {
@@ -45,13 +47,14 @@ export class RefusedError extends CommandError {
 export class BatchSender {
   readonly #session: Session
   readonly #topic: string
-  readonly #options: Required<SenderOptions>
+  readonly #options: SenderOptions
   #leaders: ReturnType<typeof leadersOf> | undefined
 
   constructor(session: Session, topic: string, options: SenderOptions) {
     this.#session = session
     this.#topic = topic
-    this.#options = { until: new AbortController().signal, ...options }
+    this.#options = options
+    this.#leaders = options.leaders && Promise.resolve(options.leaders)
   }
 
   async newProducer(): Promise<Producer> {
@@ -88,7 +91,7 @@ export class BatchSender {
 
   /** Resolves with false when it is time to give up. */
   async #pauseForRetry(sinceMs: number): Promise<boolean> {
-    const { retryMs, until } = this.#options
+    const { retryMs, until = new AbortController().signal } = this.#options
     if (this.#session.clock.monotonicMs() - sinceMs > retryMs) return false
     await this.#session.pause(retryPauseMs, until)
     return !until.aborted
