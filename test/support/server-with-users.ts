@@ -52,7 +52,11 @@ export class ServerWithUsers {
   /** Only gives the users their rights. */
   static async allow(port: number, users: readonly TestUser[]): Promise<void> {
     const server = new ServerWithUsers(port)
-    await server.#allow(users).finally(() => server.close())
+    try {
+      await server.#allow(users)
+    } finally {
+      await server.close()
+    }
   }
 
   private constructor(port: number) {

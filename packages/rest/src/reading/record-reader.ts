@@ -77,7 +77,7 @@ export class RecordReader {
 
   /** Takes back records that the client did not get. */
   unread(records: readonly FetchPosition[]): void {
-    this.seek(records.filter((record) => this.has(record)).reverse())
+    this.seek(records.filter((record) => this.has(record)).toReversed())
   }
 
   remove(places: readonly TopicPartition[]): void {

@@ -10,7 +10,7 @@ const recordFields = ['partition_id', 'headers', 'key', 'value', 'timestamp']
 const timestampMax = 8.64e15
 
 /** A key or a value: its bytes, or JSON that a schema has yet to encode. */
-export type Data =
+type Data =
   | { readonly type: 'BINARY' | 'JSON' | 'STRING'; readonly bytes: Buffer | null }
   | { readonly choice: SchemaChoice; readonly text: string | null }
 

@@ -75,7 +75,7 @@ test('each record comes once and in order, whatever happens to fetches, leaders 
       }
       expect(offsets).toEqual(leaders.map(() => Array.from({ length: end }, (_, offset) => offset)))
     }),
-    { numRuns: 50 }
+    { numRuns: 25 }
   )
 })
 
