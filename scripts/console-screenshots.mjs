@@ -75,12 +75,13 @@ async function produce(producer, forSeconds) {
 async function photograph() {
   const browser = await launchChromium()
   try {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 720 } })
+    const page = await browser.newPage({ viewport: { width: 1280, height: 660 } })
     const save = (name) => page.screenshot({ path: join(images, `console-${name}.png`), caret: 'initial' })
     await page.goto(url)
     await page.getByText(/^Group refunds is .* behind/).waitFor()
     await save('overview')
     await page.emulateMedia({ colorScheme: 'dark' })
+    await page.setViewportSize({ width: 1280, height: 900 })
     await page.goto(`${url}#/topics/flights`)
     await page.locator('[data-row] [aria-expanded]').nth(1).click()
     await page.locator('pre').first().waitFor()

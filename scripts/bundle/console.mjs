@@ -80,7 +80,7 @@ function styles() {
   const sheetsIn = (folder) =>
     readdirSync(join(sources, folder), { recursive: true })
       .filter((name) => name.endsWith('.css'))
-      .sort()
+      .sort((a, b) => a.localeCompare(b))
       .map((name) => read(join(folder, name)))
   const plots = readFileSync(createRequire(sources).resolve('uplot/dist/uPlot.min.css'), 'utf8')
   return [plots, ...sheetsIn('styles'), ...sheetsIn('areas')]

@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import type { Page } from 'playwright-core'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
@@ -99,6 +101,7 @@ describe('a healthy cluster', () => {
 describe('without broker 3', () => {
   beforeAll(async () => {
     await create(topicOn('single', [3]), topicOn('payments', [1, 3], 2), topicOn('clicks', [1, 2, 3]))
+    await createThrottled('audit')
     await killBroker(cluster, 3)
   })
 
@@ -131,7 +134,6 @@ describe('without broker 3', () => {
   })
 
   test('a slow move shows its progress, and can be stopped', async () => {
-    await createThrottled('audit')
     const page = await browser.open(consoleUrl(cluster, '/reassignments'))
     await press(page, 'Move a partition')
     await typeInto(page.getByLabel('Topic'), 'audi')
@@ -154,8 +156,10 @@ describe('without broker 3', () => {
   test('it can be removed once it has no replicas and its id was typed', async () => {
     const page = await browser.open(consoleUrl(cluster, '/brokers/3'))
     await page.getByText('Drain it first').waitFor()
-    const topics = ['single', 'payments', 'clicks']
-    await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.deleteTopics({ topics, timeout: 30_000 }))
+    // The admin client of kafkajs gives up while any partition has no leader.
+    const client = await rawClient(cluster.layout.brokers[0]!.kafkaPort)
+    await client.request(DeleteTopicsApi, 4, { topicNames: ['single', 'payments', 'clicks'], timeoutMs: 30_000 })
+    client.close()
     await press(page, 'Remove')
     expect(await button(page, 'Remove broker 3').isDisabled()).toBe(true)
     await page.keyboard.type('3')

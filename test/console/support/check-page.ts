@@ -25,6 +25,11 @@ const violations = (rules: readonly string[]): string => `
       .slice(0, 3)
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
+/** Which target a notice half covers depends on where the page happens to be scrolled, so they stand in line meanwhile. */
+const unstickNotices = `
+  document.adoptedStyleSheets = [new CSSStyleSheet()]
+  document.adoptedStyleSheets[0].replaceSync('.notices, .connection-notice { position: static !important }')`
+
 const scrollingSideways = `
   [...document.querySelectorAll(innerWidth < 600 ? 'html, dialog, .table' : 'html, dialog')]
     .filter((element) => element.scrollWidth > element.clientWidth)
@@ -37,6 +42,7 @@ const scrollingSideways = `
 export async function checkPage(page: Page, name: string): Promise<void> {
   await page.locator('.loading').first().waitFor({ state: 'detached' })
   if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axeSource)
+  await page.evaluate(unstickNotices)
   const faults: string[] = []
   for (const { colorScheme, width, rules } of looks) {
     await page.emulateMedia({ colorScheme })
@@ -47,6 +53,7 @@ export async function checkPage(page: Page, name: string): Promise<void> {
       faults.push(...(await page.evaluate<string[]>(check)).map((fault) => `${look}: ${fault}`))
     }
   }
+  await page.evaluate('document.adoptedStyleSheets = []')
   expect(faults).toEqual([])
 }
 

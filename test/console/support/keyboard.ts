@@ -3,7 +3,7 @@ import type { Locator } from 'playwright-core'
 const tabsMax = 150
 
 /** Presses Tab until `target` has the focus, and fails if the keyboard cannot reach it. */
-export async function tabTo(target: Locator): Promise<void> {
+async function tabTo(target: Locator): Promise<void> {
   const page = target.page()
   await target.waitFor()
   const focused = target.and(page.locator(':focus'))

@@ -25,7 +25,7 @@ export function checkBrokers(brokers: readonly BrokerFacts[], vitals: readonly H
   return verdict(
     'Brokers',
     findings,
-    `${counted(brokers.length, 'broker is', 'brokers are')} up${brokers.length > 1 ? ', and their clocks agree' : ''}`
+    `${counted(brokers.length, 'broker')} up${brokers.length > 1 ? ', clocks in step' : ''}`
   )
 }
 

@@ -56,6 +56,9 @@ export function checkGroups(groups: readonly WatchedGroup[], missing: readonly s
       subjects: rest.map(({ id }) => ({ type: 'group', group: id }))
     })
   }
+  if (groups.some(({ lag, lagSeconds }) => (lag ?? 0) > 0 && lagSeconds === null)) {
+    return unknown('Groups', 'The age of some unread records is not known', findings)
+  }
   if (missing.length > 0) return unknown('Groups', 'Some coordinators did not answer', findings)
   return verdict(
     'Groups',
@@ -68,8 +71,8 @@ function findingOf({ id, state, lag, lagSeconds, worst, growth, lastLoss }: Watc
   const lagMs = lagSeconds! * 1000
   const detail = [
     `${counted(lag ?? 0, 'record waits', 'records wait')}.`,
-    state === 'Empty' && 'The group has no members.',
-    lastLoss
+    lastLoss,
+    state === 'Empty' && 'The group is empty.'
   ]
   return {
     condition: 'group-behind',

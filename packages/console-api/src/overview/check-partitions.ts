@@ -1,6 +1,7 @@
 import { groupBy } from '@gregor/base'
 import type { PartitionImage } from '@gregor/metadata'
 import type { Health } from '../partition-health.ts'
+import { isInternal } from '../topics/internal.ts'
 import type { LocalNode, PartitionOnset } from '../vitals/vitals.ts'
 import type { ProblemSubject } from './answers.ts'
 import { type Finding, type Verdict, verdict } from './conditions.ts'
@@ -82,6 +83,6 @@ function earliest(partitions: Partitions, { onsetOf }: PartitionFacts, time: key
 /** People know their own topics, so those come before the internal ones. */
 function subjectsOf(partitions: Partitions): ProblemSubject[] {
   return partitions
-    .toSorted((a, b) => Number(a.topic.startsWith('_')) - Number(b.topic.startsWith('_')))
+    .toSorted((a, b) => Number(isInternal(a.topic)) - Number(isInternal(b.topic)))
     .map(({ topic, partition }) => ({ type: 'partition', topic, partition }))
 }

@@ -66,7 +66,8 @@ class ClientWatch {
     const history = await historyAt(this.#caller, coordinator, id)
     const loss = history?.events.findLast(({ what }) => what === 'left')
     if (loss === undefined || nowMs - loss.atMs > (lagSeconds! + 60) * 1000) return undefined
-    return `It lost a member ${roughly(Math.max(0, nowMs - loss.atMs))} ago: ${loss.detail}.`
+    const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
+    return `A member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}.`
   }
 }
 

@@ -65,7 +65,7 @@ export const conditions = {
   'preferred-leaders': warning('Check that `auto.leader.rebalance.enable` is true.', { forMs: 5 * minuteMs })
 }
 
-export type ConditionName = keyof typeof conditions
+type ConditionName = keyof typeof conditions
 
 /** A condition that holds now. */
 export interface Finding extends Pick<ClusterProblem, 'title' | 'detail'> {

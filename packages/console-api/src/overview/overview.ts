@@ -2,6 +2,7 @@ import { BrokerId } from '@gregor/base'
 import { type HttpRequest, type Part, rights } from '@gregor/http'
 import { type ClusterSurvey, surveyCluster } from '../brokers/survey.ts'
 import { healthOf, minIsrOf } from '../partition-health.ts'
+import { isInternal } from '../topics/internal.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { OverviewAnswer } from './answers.ts'
 import { trendsOf } from './charts.ts'
@@ -42,7 +43,11 @@ export async function overview({ node, caller }: HttpRequest, local: LocalNode):
       node.clock.wallMs()
     ),
     checks: verdicts.flatMap(({ check }) => check ?? []),
-    counts: { brokers: image.brokers.size, topics: topics.length, partitions: partitions.length },
+    counts: {
+      brokers: image.brokers.size,
+      topics: topics.filter(({ name }) => !isInternal(name)).length,
+      partitions: partitions.length
+    },
     trends: lacking === undefined ? trendsOf(node) : null
   }
 }

@@ -15,7 +15,7 @@ interface Sample {
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
-export function samplesOf({ history, clockMs }: Past, name: SeriesName, withinMs = hourMs): Sample[] {
+function samplesOf({ history, clockMs }: Past, name: SeriesName, withinMs = hourMs): Sample[] {
   return history.timesMs.flatMap((atMs, index) => {
     const value = history.series[name]?.[index] ?? null
     return value === null || atMs <= clockMs - withinMs ? [] : [{ atMs, value }]

@@ -154,6 +154,10 @@ describe('a group', () => {
     expect(titles(checkGroups(trend.add([{ ...billing, ...change }], nowMs), [], nowMs))).toEqual(expected)
   })
 
+  test('whose records cannot be read does not count as well', () => {
+    expect(checkGroups([{ ...billing, lagSeconds: null, growth: 0 }], [], nowMs).check?.state).toBe('unknown')
+  })
+
   test('among many has a line only if it is one of the worst', () => {
     const groups = [1, 2, 3, 4, 5].map((n) => ({ ...billing, id: `g${n}`, lagSeconds: n * 60, growth: 0 }))
     expect(titles(checkGroups(groups, [], nowMs))).toEqual([

@@ -32,10 +32,18 @@ interface ResourceOptions {
 /** How late an answer may be before the one that is shown counts as old. */
 const graceMs = 7000
 
+/** What has just left the screen. The next tab of the same page begins with it, so that their heading does not blink. */
+const handedOver = new Map<string | undefined, Reading<unknown>>()
+
+function handOver(path: string, reading: Reading<unknown>): void {
+  handedOver.set(path, reading)
+  queueMicrotask(() => handedOver.delete(path))
+}
+
 /** Reads a path below `/console/api/` and keeps it fresh. Without a path it reads nothing. */
 export function useResource<Answer>(path: string | undefined, options: ResourceOptions = {}): Resource<Answer> {
   const { everyMs = 3000, body } = options
-  const reading = useMemo(() => signal<Reading<Answer>>({}), [path, JSON.stringify(body)])
+  const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Answer>), [path, JSON.stringify(body)])
   const isLate = useMemo(
     () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + graceMs),
     [reading, everyMs]
@@ -56,7 +64,11 @@ export function useResource<Answer>(path: string | undefined, options: ResourceO
         return false
       }
     }, everyMs)
-    return polling.current.stop
+    const { stop } = polling.current
+    return () => {
+      stop()
+      if (everyMs > 0 && body === undefined) handOver(path, reading.peek())
+    }
   }, [reading, everyMs])
   return {
     ...reading.value,

@@ -78,7 +78,7 @@ export class Recorder {
       ...this.#levels(now.atMs),
       ...this.#freeBytes
     })
-    if (now.atMs < this.#watchedUntilMs) this.#collect(gaugesLastMs / 3)
+    if (now.atMs < this.#watchedUntilMs) this.#collect(sampleEveryMs / 2)
     if (this.#freeBytes !== undefined) void this.#askDisks()
   }
 

@@ -42,7 +42,7 @@ export function BrokerActions({ id, state, isDraining, replicas, denied }: Broke
 }
 
 export function DrainProgress({ id }: { readonly id: number }) {
-  return <Told {...useResource<BrokerActAnswer>(drainPath(id))} />
+  return <Told {...useResource<BrokerActAnswer>(drainPath(id), { everyMs: 5000 })} />
 }
 
 function Told({ data, error }: Resource<BrokerActAnswer>) {
@@ -63,7 +63,7 @@ function DrainDialog({ id, close }: DialogProps) {
   }
   return (
     <ActDialog
-      title={`Drain broker ${id}?`}
+      title={`Drain broker ${id}`}
       act={`Drain broker ${id}`}
       command={`gregor brokers drain ${id}`}
       disabled={preview.data === undefined}
@@ -86,7 +86,7 @@ function ReturnDialog({ id, close }: DialogProps) {
   }
   return (
     <ActDialog
-      title={`Return broker ${id} to service?`}
+      title={`Return broker ${id} to service`}
       act={`Return broker ${id}`}
       command={`gregor brokers undrain ${id}`}
       onAct={undrain}
@@ -106,7 +106,7 @@ function RemoveDialog({ id, close }: DialogProps) {
   return (
     <ActDialog
       danger
-      title={`Remove broker ${id}?`}
+      title={`Remove broker ${id}`}
       act={`Remove broker ${id}`}
       confirmName={String(id)}
       command={`gregor brokers remove ${id}`}

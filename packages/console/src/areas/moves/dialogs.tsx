@@ -25,6 +25,8 @@ interface DialogProps {
 
 export const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`
 
+const brokersText = (ids: Brokers): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
+
 const pathOf = ({ topic, partition }: Place): string => path`reassignments/${topic}/${partition}`
 
 const moveTo = (place: Place, brokers: Brokers): Promise<void> =>
@@ -53,7 +55,7 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   })
   async function move(): Promise<void> {
     await moveTo(place, after)
-    notify(`${nameOf(place)} moves to broker ${after.join(', ')}.`, { undo: () => moveTo(place, before) })
+    notify(`${nameOf(place)} moves to ${brokersText(after)}.`, { undo: () => moveTo(place, before) })
   }
   return (
     <ActDialog
@@ -109,14 +111,14 @@ function BrokerChoice(props: { placement: PlacementAnswer; chosen: Brokers; onCh
 
 export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonly move: ReassignmentRow }) {
   const act = `Stop moving ${nameOf(move)}`
-  const stays = `${nameOf(move)} stays on broker ${move.original.join(', ')}.`
+  const stays = `${nameOf(move)} stays on ${brokersText(move.original)}.`
   async function cancel(): Promise<void> {
     await api.delete(pathOf(move))
     notify(stays, { undo: () => moveTo(move, move.target) })
   }
   return (
     <ActDialog
-      title={`${act}?`}
+      title={act}
       act={act}
       command={commandOf(move, move.target, bootstrap, '--cancel --preserve-throttles')}
       onAct={cancel}

@@ -46,7 +46,7 @@ function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () 
   }
   return (
     <ActDialog
-      title={`${act}?`}
+      title={act}
       act={act}
       danger={removes}
       command={commandOf({ quorum, member }, removes)}
