@@ -1,7 +1,7 @@
-import type { TailProgress, TopicSummary } from '@gregor/console-api/answers'
+import type { TopicSummary } from '@gregor/console-api/answers'
 import { signal, type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
-import { after, type ApiError, asApiError, Button, Empty, isVisible, path, plural, Status } from '../../ui/index.ts'
+import { after, type ApiError, asApiError, Button, Empty, isVisible, plural, Status } from '../../ui/index.ts'
 import { type Line, Notes, RecordTable } from './record-table.tsx'
 import { eventsOf, isPassing, retryMs } from './stream.ts'
 import type { Question } from './view.ts'
@@ -61,7 +61,7 @@ function Connection({ state: { error, lastEventId } }: { readonly state: TailSta
 async function follow(topic: string, question: Question, state: Signal<TailState>, abort: AbortSignal): Promise<void> {
   const body = { ...question, lastEventId: state.peek().lastEventId }
   try {
-    for await (const { id, data } of eventsOf<TailProgress>(path`topics/${topic}/records/tail`, body, abort)) {
+    for await (const { id, data } of eventsOf('tail', topic, body, abort)) {
       const { rows, skipped, notes } = data
       const lines = [...rows, ...(skipped === null ? [] : [skipped]), ...state.peek().lines].slice(0, linesMax)
       state.value = { lines, notes, seen: state.peek().seen + rows.length, lastEventId: id }

@@ -1,6 +1,6 @@
 import type { ScanProgress, ScanStop } from '@gregor/console-api/answers'
 import { signal, type Signal } from '@preact/signals'
-import { after, type ApiError, asApiError, path } from '../../ui/index.ts'
+import { after, type ApiError, asApiError } from '../../ui/index.ts'
 import { eventsOf, isPassing, retryMs } from './stream.ts'
 import type { Question } from './view.ts'
 
@@ -53,7 +53,7 @@ export class Search {
     const before = this.state.peek()
     const body = { ...this.#question, range: before.rest, rowsMax: this.#question.rowsMax - before.rows.length }
     if (body.rowsMax === 0) return this.#update({ stop: 'full', error: undefined })
-    for await (const { data } of eventsOf<ScanProgress>(path`topics/${this.#topic}/records/scan`, body, abort)) {
+    for await (const { data } of eventsOf('scan', this.#topic, body, abort)) {
       const { rows, notes } = this.state.peek()
       this.state.value = {
         ...data,

@@ -1,17 +1,24 @@
-import { api, ApiError } from '../../ui/index.ts'
+import type { ScanProgress, TailProgress } from '@gregor/console-api/answers'
+import { api, ApiError, path } from '../../ui/index.ts'
 import { EventParser } from './event-parser.ts'
 
+interface Streams {
+  readonly scan: ScanProgress
+  readonly tail: TailProgress
+}
+
 /** The events of a stream. It never ends by itself: a reader leaves after the last event, so an end is a failure. */
-export async function* eventsOf<Data>(
-  path: string,
+export async function* eventsOf<Kind extends keyof Streams>(
+  kind: Kind,
+  topic: string,
   body: object,
   abort: AbortSignal
-): AsyncGenerator<{ data: Data; id: string | undefined }> {
+): AsyncGenerator<{ data: Streams[Kind]; id: string | undefined }> {
   const lost = (): never => {
     throw new ApiError(0, 'The connection to the broker was lost.')
   }
   const response = await api
-    .open('POST', path, body, abort)
+    .open('POST', path`topics/${topic}/records/${kind}`, body, abort)
     .catch((error: ApiError) => (error.status === 0 ? lost() : Promise.reject(error)))
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
   const parser = new EventParser()
@@ -20,7 +27,7 @@ export async function* eventsOf<Data>(
     for (const { event, id, data } of parser.push(value)) {
       abort.throwIfAborted()
       if (event === 'error') throw failureOf(data)
-      if (event === undefined) yield { id, data: JSON.parse(data) as Data }
+      if (event === undefined) yield { id, data: JSON.parse(data) as Streams[Kind] }
     }
   }
 }
