@@ -5,6 +5,7 @@ import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { http } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { freePortRange, freePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
@@ -68,10 +69,17 @@ async function useCluster(command: string, ...args: readonly string[]): Promise<
     await until('the cluster is up', () => output.includes('Gregor is up') || cluster.exitCode !== null)
     expect(output).toMatch(/Gregor is up: 3 brokers after \d+ ms/)
     expect(await writeAndRead(`127.0.0.1:${kafka}`)).toBe('hello')
+    await useHttp(`http://127.0.0.1:${other}`)
   } finally {
     cluster.kill('SIGINT')
   }
   expect(await ended).toEqual([0, null])
+}
+
+/** The console's files and the worker for schemas are found wherever the package is installed. */
+async function useHttp(url: string): Promise<void> {
+  expect((await http(`${url}/console/`)).text).toContain('<script')
+  expect((await http(`${url}/subjects/a/versions`, { json: { schema: '"string"' } })).json).toMatchObject({ id: 1 })
 }
 
 async function writeAndRead(bootstrap: string): Promise<string | undefined> {
