@@ -85,6 +85,8 @@ async function photograph() {
     await page.goto(`${url}#/topics/flights`)
     await page.locator('[data-row] [aria-expanded]').nth(1).click()
     await page.locator('pre').first().waitFor()
+    // The rate of a topic takes two readings.
+    await page.locator('.facts', { hasText: /Records\/s\s*\d/ }).waitFor()
     await save('records')
   } finally {
     await browser.close()
