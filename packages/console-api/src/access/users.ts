@@ -27,6 +27,8 @@ export async function givePassword(request: HttpRequest): Promise<PasswordAnswer
   // Its 22 characters need no quotes in a config file or a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
-  await setPassword(session, { name, password }, credentials)
+  // The request's session ends with the caller's login. Who replaces their own password would then never learn the new one.
+  const lasting = caller.openSession()
+  await setPassword(lasting, { name, password }, credentials).finally(lasting.close)
   return { name, password, mechanisms: credentials.map(({ mechanism }) => mechanism) }
 }
