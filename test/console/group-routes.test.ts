@@ -1,0 +1,131 @@
+import type { GroupAnswer, GroupListAnswer, KeptOffsetsRow, OffsetPreviewAnswer } from '@gregor/console-api/answers'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, type HttpOptions, type HttpReply, urlOf } from '../support/http.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { until } from '../support/until.ts'
+import { Orders } from './support/orders.ts'
+
+let cluster: TestCluster
+let orders: Orders
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: { 'offsets.topic.num.partitions': '3' } })
+  orders = await Orders.create(cluster)
+  await orders.commit('billing', [4, 8])
+  await orders.commit('..', [2])
+})
+afterAll(() => cluster.dispose())
+
+function ask(path: string, options: HttpOptions = {}, broker = 1): Promise<HttpReply> {
+  return http(`${urlOf(cluster, broker)}/console/api/${path}`, { ...options, headers: { 'x-gregor-console': '1' } })
+}
+
+test.each([
+  [{ to: 'earliest' }, [{ from: '4', to: '0', next: { key: 'customer-0' } }, { to: '0' }]],
+  [{ to: 'latest', topic: 'orders:1' }, [{ partition: 1, to: '10', next: 'end' }]],
+  [{ to: 'offset', offset: '99', topic: 'orders:0' }, [{ to: '10', wanted: '99' }]],
+  [
+    { to: 'shift', shift: '-5' },
+    [
+      { to: '0', wanted: '-1' },
+      { to: '3', wanted: null }
+    ]
+  ],
+  [{ to: 'time', time: '2999-01-01' }, [{ to: '10' }, { to: '10' }]],
+  [{ to: 'time', time: '1969-12-31T23:59:59.999' }, [{ to: '0' }, { to: '0' }]],
+  [{ to: 'group', group: '..' }, [{ partition: 0, to: '2' }]]
+])('the preview of %j', async (json, moves) => {
+  expect((await ask('group/preview?id=billing', { json })).json).toMatchObject({ moves })
+})
+
+test.each([
+  ['preview', { to: 'time', time: 'noon' }, 400, 'not a valid time'],
+  ['preview', { to: 'latest', topic: 'orders:2' }, 404, 'no partition 2'],
+  ['preview', { to: 'group', group: 'nobody' }, 404, 'no offsets to copy'],
+  ['preview', { kept: '99' }, 404, 'kept for a day'],
+  [
+    'offsets',
+    {
+      moves: [
+        { topic: 'orders', partition: 0, from: '4', to: '0' },
+        { topic: 'gone', partition: 0, to: '0' }
+      ]
+    },
+    404,
+    'gone-0'
+  ]
+])('%s of %j is refused', async (route, json, status, words) => {
+  expect(await ask(`group/${route}?id=billing`, { json })).toMatchObject({
+    status,
+    text: expect.stringContaining(words)
+  })
+  expect(await orders.offsets('billing')).toEqual([4, 8])
+})
+
+test('every broker tells all of a group', async () => {
+  for (const broker of [1, 2, 3])
+    expect((await ask('group?id=..', {}, broker)).json).toMatchObject({ id: '..', lag: '8', history: { events: [] } })
+})
+
+test('of three people with the same preview, one moves the group, and the log has the old offset', async () => {
+  await orders.commit('contested', [7])
+  const moveAt = (broker: number) =>
+    ask(
+      'group/offsets?id=contested',
+      { json: { moves: [{ topic: 'orders', partition: 0, from: '7', to: broker }] } },
+      broker
+    )
+  const statuses = (await Promise.all([1, 2, 3].map(moveAt))).map(({ status }) => status)
+  expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 409, 409])
+  expect(await orders.offsets('contested')).toEqual([statuses.indexOf(200) + 1, -1])
+  await until('the move is logged', () => cluster.output.some(({ line }) => line.includes('orders-0 from 7 to')))
+})
+
+test('more groups than one request takes are listed, each with its lag in records and seconds', async () => {
+  const ids = Array.from({ length: 200 }, (_, index) => `many-${index}`)
+  await Promise.all(ids.map((id, index) => orders.commit(id, [index % 10, 10])))
+  const { groups } = (await ask('groups')).json as GroupListAnswer
+  const lags = new Map(groups.map(({ id, lag, lagSeconds }) => [id, [Number(lag), Math.round(lagSeconds! / 3600)]]))
+  expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
+})
+
+test('records that were deleted unread are counted, and the lag in time is that of the first that is left', async () => {
+  await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
+    await admin.fetchTopicOffsets('orders')
+    await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
+  })
+  await orders.commit('late', [10, 1])
+  const { partitions, lagSeconds } = (await ask('group?id=late')).json as GroupAnswer
+  expect(partitions.map(({ expired }) => expired)).toEqual([null, '2'])
+  expect(Math.round(lagSeconds! / 3600)).toBe(7)
+})
+
+test('a preview decodes the next record by its schema', async () => {
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+    admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 1 }] })
+  )
+  const headers = { 'content-type': 'application/vnd.kafka.avro.v2+json' }
+  await http(`${urlOf(cluster)}/topics/typed`, { headers, json: { value_schema: '"long"', records: [{ value: 42 }] } })
+  const { json } = await ask('group/preview?id=billing', { json: { to: 'earliest', topic: 'typed' } })
+  expect(json).toMatchObject({ moves: [{ from: null, next: { key: null, value: '42' } }] })
+})
+
+test('old offsets outlive the broker that moved them, also where there were none', async () => {
+  await orders.commit('survivor', [5])
+  const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
+  await ask('group/offsets?id=survivor', { json: forth.json })
+  expect(await orders.offsets('survivor')).toEqual([10, 10])
+  const { coordinator } = (await ask('group?id=survivor')).json as GroupAnswer
+  await killBroker(cluster, coordinator)
+
+  const answerOf = (path: string, json?: object) =>
+    until(`another broker answers ${path}`, async () => {
+      const reply = await ask(`${path}?id=survivor`, { json }, (coordinator % 3) + 1)
+      return reply.status === 503 ? undefined : reply.json
+    })
+  const [kept] = (await answerOf('kept-offsets')) as KeptOffsetsRow[]
+  const back = (await answerOf('group/preview', { kept: kept!.id })) as OffsetPreviewAnswer
+  await answerOf('group/offsets', back)
+  expect(await answerOf('group')).toMatchObject({ partitions: [{ partition: 0, committed: '5' }] })
+})
