@@ -87,18 +87,11 @@ export async function startCluster({
     cpuSecondsEach: async () => (await usages()).map((usage) => usage.cpuSeconds),
     /** Megabytes of memory of a broker, the mean. */
     memoryMb: async () => sum((await usages()).map((usage) => usage.residentBytes)) / count / 1e6,
-    /** The folder of a broker's data. */
-    dataFolder: (id) => brokers.find((broker) => broker.id === id).dataFolder,
     /** Stops one broker. */
     endOne: async (id, signal = 'SIGTERM') => {
       const process = cluster.process(id)
       process.signal(signal)
       await process.ended
-    },
-    /** Starts one broker that was ended; does not wait until it is ready. */
-    startOne: async (id) => {
-      starting = cluster.start(id).catch(() => {})
-      await starting
     },
     /** Ends all brokers, by SIGTERM or SIGKILL. */
     end: async (signal) => {

@@ -1,41 +1,40 @@
-import { rm } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
+import { AlterPartitionReassignmentsApi } from '../../packages/protocol/dist/messages/alter-partition-reassignments.js'
 import { batchOf } from './batches.mjs'
 import { startCluster } from './cluster.mjs'
-import { openConnection } from './connection.mjs'
+import { openConnection, withConnection } from './connection.mjs'
 import { rounded } from './measured.mjs'
 import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic, isInSync } from './topics.mjs'
 
 const RECORD_BYTES = 1024
 /** What is copied. */
-const GIBIBYTES = 3
+const GIBIBYTES = 0.5
 /** Batches of 16 KiB that are due each second, at even times. */
 const BATCHES_PER_SECOND = 100
+/** Brokers judge a copy by the latencies of the last half minute, which must not be those of filling the topic. */
+const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900
-const copier = 3
 
 /**
- * A producer with acks=all at a steady rate on three brokers, one of which starts with an empty disk and copies everything: the
+ * A producer with acks=all at a steady rate on three brokers, while another topic gets its third replica at full speed: the
  * latencies before and meanwhile. They count from when a batch was due, so that a pause counts for all that it holds up.
  */
 export async function runCopy({ seconds, gibibytes = GIBIBYTES, settings = {} }) {
   const cluster = await startCluster({ settings })
   try {
-    // The broker that copies leads nothing, so that its end does not move a leader.
-    const leaders = { assignments: Array.from({ length: 6 }, (_, index) => (index % 2 === 0 ? [1, 2, 3] : [2, 1, 3])) }
-    const filled = await createTopic(cluster, { name: 'filled', ...leaders })
+    const assignments = Array.from({ length: 6 }, (_, index) => (index % 2 === 0 ? [1, 2, 3] : [2, 1, 3]))
+    const filled = await createTopic(cluster, {
+      name: 'filled',
+      assignments: assignments.map((ids) => ids.slice(0, 2))
+    })
     await fill(filled, gibibytes * 2 ** 30)
-    const live = await createTopic(cluster, { name: 'live', ...leaders })
+    const live = await createTopic(cluster, { name: 'live', assignments })
     const producer = await produceSteadily(live)
-    await pause(seconds * 500)
-    const before = await producer.during(() => pause(seconds * 1000))
-    await cluster.endOne(copier)
-    await rm(cluster.dataFolder(copier), { recursive: true })
-    await cluster.startOne(copier)
-    await inSync(cluster, live)
+    await pause(SETTLE_MS)
+    const before = await producer.during(() => pause(seconds * 2000))
     const startMs = performance.now()
-    const meanwhile = await producer.during(() => inSync(cluster, filled))
+    const meanwhile = await producer.during(() => move(cluster, filled, assignments))
     const copySeconds = (performance.now() - startMs) / 1000
     await producer.stop()
     return {
@@ -107,8 +106,17 @@ async function produceSteadily({ topicId, byLeader }) {
   }
 }
 
-/** Resolves when all replicas of a topic are in sync. */
-async function inSync(cluster, topic) {
+/** Reassigns the partitions of a topic. Resolves when all replicas are in sync. */
+async function move(cluster, topic, assignments) {
+  const partitions = assignments.map((replicas, partitionIndex) => ({ partitionIndex, replicas }))
+  const request = { timeoutMs: 30_000, allowReplicationFactorChange: true, topics: [{ name: topic.name, partitions }] }
+  const { responses } = await withConnection(cluster.ports[0], (connection) =>
+    connection.request(AlterPartitionReassignmentsApi, 1, request)
+  )
+  const refused = responses[0].partitions.find(({ errorCode }) => errorCode !== 0)
+  if (refused !== undefined) throw new Error(`${topic.name} cannot move: ${refused.errorMessage}`)
+  // The broker that is asked has to hear of the move first.
+  await pause(500)
   const deadline = performance.now() + COPY_SECONDS_MAX * 1000
   // oxlint-disable-next-line no-await-in-loop -- until it holds
   while (!(await isInSync(cluster, topic))) {

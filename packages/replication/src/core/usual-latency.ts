@@ -9,6 +9,8 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The share of requests that may take longer than usual. */
 const SLOW_SHARE = 0.01
+/** What earlier verdicts left of that share counts too, of so many: a machine has hiccups without any copy. */
+const SPARE_VERDICTS = 10
 
 /** Tells when produce requests take over twice as long as usual, by their 99th percentile. */
 export class UsualLatency {
@@ -17,6 +19,7 @@ export class UsualLatency {
   /** Requests since the last verdict. */
   readonly #recent = new Float64Array(BUCKETS)
   #recentCount = 0
+  #spare = 0
 
   observe(latencyMs: number): void {
     this.#recent[bucketOf(latencyMs)]!++
@@ -32,11 +35,22 @@ export class UsualLatency {
     const limit = bucketOf(2 * this.usualMs)
     let slow = 0
     if (isKnown) for (let bucket = limit + 1; bucket < BUCKETS; bucket++) slow += this.#recent[bucket]!
-    const isSlow = slow > Math.max(1, SLOW_SHARE * this.#recentCount)
+    const allowed = SLOW_SHARE * this.#recentCount
+    const isSlow = slow > Math.max(1, allowed + this.#spare)
+    this.#spare = learn ? 0 : Math.min(SPARE_VERDICTS * allowed, Math.max(0, this.#spare + allowed - slow))
     if (learn || !isKnown) this.#learn()
     this.#recent.fill(0)
     this.#recentCount = 0
     return isSlow
+  }
+
+  /** Takes the requests since the last verdict as usual, and forgets all before them. Returns false while they are too few. */
+  renew(): boolean {
+    if (this.#recentCount < WEIGHT_MIN) return false
+    this.#usual.fill(0)
+    this.#weight = 0
+    this.judge({ learn: true })
+    return true
   }
 
   /** The usual 99th percentile; 0 = not known. */

@@ -5,7 +5,7 @@ import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
 /** Records are read in pieces that take so long at the present rate, so that those of other partitions get in between … */
-const PIECE_MS = 20
+const PIECE_MS = 10
 /** … but not in smaller ones than this. */
 const PIECE_BYTES_MIN = 65_536
 

@@ -6,18 +6,23 @@ import { Throttle } from './throttle.ts'
 const INTERVAL_MS = 1000
 /** After so many intervals in which nothing went, nobody catches up any more. */
 const IDLE_INTERVALS = 10
+/** What is usual is taken from the last one or two such times: the slow requests of an earlier peak would excuse any copy. */
+const USUAL_MS = 15_000
 
 /** Limits what this broker sends to followers that catch up, so that its producers hardly notice. */
 export class CatchUpThrottle extends Throttle {
+  readonly #clock: Clock
   readonly #scheduler: Scheduler
   readonly #pace = new CatchUpPace(NO_LIMIT)
   readonly #latency = new UsualLatency()
   #interval: Timer | undefined
   #sentBytes = 0
   #idleIntervals = 0
+  #renewedMs = -Infinity
 
   constructor(clock: Clock, scheduler: Scheduler) {
     super(clock, scheduler)
+    this.#clock = clock
     this.#scheduler = scheduler
     this.setRate(this.#pace.bytesPerSecond)
   }
@@ -25,6 +30,9 @@ export class CatchUpThrottle extends Throttle {
   /** A request with acks=all was answered. */
   produced(latencyMs: number): void {
     this.#latency.observe(latencyMs)
+    if (this.#interval !== undefined) return
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs - this.#renewedMs >= USUAL_MS && this.#latency.renew()) this.#renewedMs = nowMs
   }
 
   /** `replica.catchup.max.bytes.per.second`. */

@@ -41,6 +41,26 @@ describe('the usual latency', () => {
     expect(latency.usualMs).toBeGreaterThanOrEqual(50)
   })
 
+  test('forgets an earlier peak, once enough requests have come after it', () => {
+    const latency = quiet()
+    observe(latency, 99, 2)
+    expect(latency.renew()).toBe(false)
+    observe(latency, 1, 2)
+    expect(latency.renew()).toBe(true)
+    observe(latency, 100, 10)
+    expect(latency.judge({ learn: false })).toBe(true)
+  })
+
+  test('excuses a hiccup after good seconds, as long as one request in a hundred is slow at most', () => {
+    const latency = quiet()
+    const verdicts = [0, 0, 0, 4, 4].map((slow) => {
+      observe(latency, 100 - slow, 2)
+      observe(latency, slow, 50)
+      return latency.judge({ learn: false })
+    })
+    expect(verdicts).toEqual([false, false, false, false, true])
+  })
+
   test('follows when it is to be learned anew', () => {
     const latency = quiet()
     for (let round = 0; round < 3; round++) {
