@@ -4,7 +4,7 @@
 //          of the rate that the same clients reach with brokers that store nothing; latency of one record in flight, and at a steady rate
 //   tests  a cluster inside a test (gregor/testing): time until it is ready, and memory
 //   dev    `npx gregor dev`: time until a client has written a record, and memory
-//   copy   how long producers wait before, and while, a broker that lost its disk copies everything
+//   copy   how long producers wait before, and while, partitions move at full speed
 //   plan   the balancer's planner on 100,000 partitions
 //   security  how many times the processor time TLS and ACLs take; needs openssl
 //   host   how much more two brokers of one `gregor server` write on two cores than one on one; needs Linux
@@ -24,6 +24,7 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { machine } from './bench/machine.mjs'
 import { runComparison } from './bench/compare.mjs'
+import { runConsole } from './bench/console.mjs'
 import { runCopy } from './bench/copy.mjs'
 import { runCores } from './bench/cores.mjs'
 import { runDevCluster } from './bench/dev-cluster.mjs'
@@ -62,7 +63,8 @@ const benchmarks = {
   plan: { title: 'plans for 100,000 partitions', run: runPlan },
   security: { title: 'security, times the processor time', run: () => runSecurity({ seconds }) },
   host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
-  cores: { title: 'hosts × cores, simulated', run: runCores }
+  cores: { title: 'hosts × cores, simulated', run: runCores },
+  console: { title: 'the console', run: () => runConsole({ seconds }) }
 }
 const allParts = Object.keys(benchmarks)
 const parts = positionals.length > 0 ? positionals : allParts

@@ -50,7 +50,7 @@ async function allLead(name, byLeader) {
       })
     )
   )
-  return answers.flatMap(({ topics }) => topics[0].partitions).every(({ errorCode }) => errorCode === 0)
+  return answers.flatMap(({ topics }) => topics[0]?.partitions ?? []).every(({ errorCode }) => errorCode === 0)
 }
 
 /** A topic as the broker of the connection knows it; `byLeader` has no partition that has no leader. */

@@ -15,6 +15,7 @@ import type {
 import { extentsOf } from './extents.ts'
 import { gapsOf } from './gaps.ts'
 import { configOf, topicOf } from './topic-of.ts'
+import { isInternal } from './internal.ts'
 
 const worstFirst = ['offline', 'underMinIsr', 'underReplicated'] as const
 
@@ -46,7 +47,7 @@ function rowMaker({ node }: HttpRequest): (topic: TopicImage) => TopicRow {
     const healths = partitions.map(judge)
     return {
       name,
-      isInternal: name.startsWith('__') || name === '_schemas',
+      isInternal: isInternal(name),
       partitions: partitions.length,
       replicas: partitions[0] === undefined ? 0 : requiredReplicas(node.metadata.image, partitions[0]),
       health: worstFirst.find((health) => healths.includes(health)) ?? 'inSync'

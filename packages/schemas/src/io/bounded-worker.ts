@@ -85,7 +85,8 @@ export class BoundedWorker<Task extends Serializable> {
 
   async #start(signal: AbortSignal): Promise<ChildProcess> {
     const worker = fork(fileURLToPath(this.#entry), {
-      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`],
+      // On Linux a lowered priority holds for one thread only: V8's helpers would compete with the broker.
+      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded'],
       serialization: 'advanced',
       stdio: 'ignore'
     })
