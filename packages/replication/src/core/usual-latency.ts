@@ -9,7 +9,7 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The share of requests that may take longer than usual. */
 const SLOW_SHARE = 0.01
-/** What earlier verdicts left of that share counts too, of so many: a machine has hiccups without any copy. */
+/** Up to so many verdicts in a row without a slow request save their share: a machine has hiccups without any copy. */
 const SPARE_VERDICTS = 10
 
 /** Tells when produce requests take over twice as long as usual, by their 99th percentile. */
@@ -37,7 +37,7 @@ export class UsualLatency {
     if (isKnown) for (let bucket = limit + 1; bucket < BUCKETS; bucket++) slow += this.#recent[bucket]!
     const allowed = SLOW_SHARE * this.#recentCount
     const isSlow = slow > Math.max(1, allowed + this.#spare)
-    this.#spare = learn ? 0 : Math.min(SPARE_VERDICTS * allowed, Math.max(0, this.#spare + allowed - slow))
+    this.#spare = learn || slow > 0 ? 0 : Math.min(SPARE_VERDICTS * allowed, this.#spare + allowed)
     if (learn || !isKnown) this.#learn()
     this.#recent.fill(0)
     this.#recentCount = 0
