@@ -41,6 +41,8 @@ test.each<[string, unknown, unknown?]>([
   ['DELETE /subjects/s?permanent=true', 40405],
   ['DELETE /subjects/s/versions/1?permanent=true', 40407],
   ['PUT /config', 42203, { compatibility: 'SIDEWAYS' }],
+  ['PUT /config', 42205, { validateFields: true }],
+  ['PUT /config/s', 42205, { validateRules: true }],
   ['PUT /mode', 42204, {}],
   ['PUT /mode/s', 42204, { mode: 'FORWARD' }],
   ['PUT /mode', 42205, { mode: 'IMPORT' }],

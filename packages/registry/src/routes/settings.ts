@@ -53,6 +53,12 @@ async function getConfig(call: Call, scope: string): Promise<Fields> {
 async function putConfig(call: Call, scope: string): Promise<Fields> {
   const config = readConfig(await call.body())
   if (Object.keys(config).length === 0) throw errors.invalidLevel()
+  // A topic of another registry may have them, so they are read. Nobody should believe that they act here.
+  if (config.validateFields === true || config.validateRules === true) {
+    throw errors.notPermitted(
+      'This registry checks neither reserved fields nor rules. Leave out validateFields and validateRules.'
+    )
+  }
   await call.change('SetSchemaConfig', { scope, config })
   const { compatibilityLevel: compatibility, ...others } = config
   return { compatibility, ...others }
