@@ -28,6 +28,8 @@ export interface HttpNode {
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
+  /** How many records producers have written to this broker since its start. */
+  readonly recordsIn: () => number
   /** Bodies of requests and unsent answers are counted already. */
   readonly memory: BrokerMemory
   /** The broker as a caller, with all rights. */

@@ -48,6 +48,10 @@ export class Recorder {
     })
   }
 
+  get recordsIn(): number {
+    return this.metrics.family(replicationMetrics.messagesIn).value() ?? 0
+  }
+
   /** Somebody looks at the console: brings the gauges up to date, and keeps them so. */
   watch(): void {
     this.#watchedUntilMs = nodeClock.monotonicMs() + watchedMs
@@ -96,7 +100,7 @@ export class Recorder {
     return {
       bytesIn: total(replicationMetrics.bytesIn),
       bytesOut: total(replicationMetrics.bytesOut),
-      recordsIn: total(replicationMetrics.messagesIn),
+      recordsIn: this.recordsIn,
       replicationIn: total(replicationMetrics.replicationBytesIn),
       busy: performance.eventLoopUtilization().active / 1000,
       failedProduces: total(replicationMetrics.failedProduces),

@@ -1,5 +1,7 @@
 /** All readers of a broker's console together work this part of the time. The rest is left to its clients. */
 const workShare = 1 / 5
+/** Less while records arrive: a slice delays the requests that meet it, and few may do so if their p99 is to stay. */
+const workShareBesideProducers = 1 / 30
 /** So much work may be done without a rest: a page of records never waits. */
 const burstMs = 150
 /** A longer slice has waited for something, and has not worked. */
@@ -7,13 +9,19 @@ const sliceMsMax = 50
 
 /** Makes readers rest in proportion to their work. A busy broker takes longer for a slice, so they rest longer there. */
 export class Pace {
-  #restedAtMs = -Infinity
+  /** Work that may be done without a rest; negative = it was done in advance. */
+  #creditMs = burstMs
+  #countedMs = -Infinity
+  #recordsIn = 0
 
-  /** Counts a slice, and returns how long to rest after it. */
-  restAfter(startMs: number, endMs: number): number {
-    const workMs = Math.min(sliceMsMax, endMs - startMs)
-    this.#restedAtMs = Math.max(this.#restedAtMs, startMs - burstMs / workShare) + workMs / workShare
-    return Math.max(0, this.#restedAtMs - endMs)
+  /** Counts a slice, and returns how long to rest after it. `recordsIn`: how many the broker has taken so far. */
+  restAfter(startMs: number, endMs: number, recordsIn: number): number {
+    const share = recordsIn > this.#recordsIn ? workShareBesideProducers : workShare
+    const earnedMs = Math.min(burstMs, this.#creditMs + (endMs - this.#countedMs) * share)
+    this.#creditMs = earnedMs - Math.min(sliceMsMax, endMs - startMs)
+    this.#countedMs = endMs
+    this.#recordsIn = recordsIn
+    return Math.max(0, -this.#creditMs / share)
   }
 }
 

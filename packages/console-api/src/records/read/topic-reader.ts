@@ -65,7 +65,7 @@ export class TopicReader {
       } finally {
         node.memory.answers.release(heldBytes)
         const isPaced = this.#begun.has(span.partition)
-        this.#restMs = isPaced ? this.#shared.pace.restAfter(startMs, node.clock.monotonicMs()) : 0
+        this.#restMs = isPaced ? this.#shared.pace.restAfter(startMs, node.clock.monotonicMs(), node.recordsIn()) : 0
         this.#begun.add(span.partition)
       }
     })

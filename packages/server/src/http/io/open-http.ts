@@ -26,7 +26,7 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
   }))
   const service: HttpService = new HttpService({
     ...parts,
-    node: { ...parts.node, version },
+    node: { ...parts.node, version, recordsIn: () => wiring.recorder().recordsIn },
     listeners: await Promise.all(listeners),
     streamsMax: Math.min(streamsMax, Math.floor(httpConnectionsMax(openFilesLimit()) / 2)),
     // A broker that only serves Kafka requests for others needs none of them.
