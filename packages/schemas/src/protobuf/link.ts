@@ -22,7 +22,7 @@ export interface ProtoSchema {
 export function linkProto({ text, references }: SchemaSource, strict: boolean): ProtoSchema {
   const linker = new Linker(new Map(references.map(({ name, text }) => [name, text])), strict)
   // Some registries accept references whose names are not those of the imports.
-  if (!strict) for (const { name } of references) linker.import(name)
+  if (!strict) for (const { name } of references) linker.addImport(name)
   const file = linker.read(text)
   return { file, imported: linker.imported, symbols: new Symbols([...linker.imported, file]) }
 }
@@ -50,11 +50,11 @@ class Linker {
   }
 
   #withImports(file: ProtoFile): ProtoFile {
-    for (const { path } of file.imports) this.import(path)
+    for (const { path } of file.imports) this.addImport(path)
     return file
   }
 
-  import(path: string): void {
+  addImport(path: string): void {
     if (this.#seen.has(path)) return
     this.#seen.add(path)
     const text = this.#references.get(path)
