@@ -19,6 +19,7 @@ const layers = [
   'controller',
   'replication',
   'coordinator',
+  'share',
   'broker',
   'cli',
   'schemas',

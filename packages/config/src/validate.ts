@@ -5,6 +5,7 @@ import type { BrokerConfigValues } from './keys/broker-keys.ts'
 import { parseClientMatch } from './client-match.ts'
 import { allClientMetricsKeys } from './keys/client-metrics-keys.ts'
 import { allGroupKeys } from './keys/consumer-group-keys.ts'
+import { limitedShareSettings } from './keys/share-group-keys.ts'
 import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 import { nearestName } from './nearest-name.ts'
 import { allTopicKeys } from './keys/topic-keys.ts'
@@ -38,15 +39,29 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
 export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
   const checked = checkAll(configs, known(allGroupKeys), 'group')
   if (!checked.ok) return checked
-  for (const name of ['session.timeout.ms', 'heartbeat.interval.ms'] as const) {
-    const value = checked.value.values.get(`consumer.${name}`)
+  for (const { name, least, most } of limitedGroupKeys) {
+    const value = checked.value.values.get(name)
     if (value === undefined) continue
-    const [least, most] = [`group.consumer.min.${name}`, `group.consumer.max.${name}`] as const
-    if (Number(value) < broker[least]) return wrong(`consumer.${name} must not be below ${least} (${broker[least]})`)
-    if (Number(value) > broker[most]) return wrong(`consumer.${name} must not be above ${most} (${broker[most]})`)
+    if (Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
+    if (Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
   }
-  return checked
+  const deadLetters = checked.value.values.get('errors.deadletterqueue.topic.name') ?? ''
+  const prefix = broker['errors.deadletterqueue.topic.name.prefix']
+  if (deadLetters === '' || deadLetters.startsWith(prefix)) return checked
+  return wrong(
+    `errors.deadletterqueue.topic.name must begin with ${prefix} (the broker's errors.deadletterqueue.topic.name.prefix), such as ${prefix}${deadLetters}`
+  )
 }
+
+const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
+  ({ name: `${kind}.${name}`, least: `group.${kind}.min.${name}`, most: `group.${kind}.max.${name}` }) as const
+
+/** Group configs, each with the broker's keys that limit it. */
+const limitedGroupKeys = [
+  limitsOf('consumer', 'session.timeout.ms'),
+  limitsOf('consumer', 'heartbeat.interval.ms'),
+  ...limitedShareSettings.map((name) => limitsOf('share', name))
+]
 
 /** Checks a subscription to metrics of clients (KIP-714). */
 export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {

@@ -33,6 +33,14 @@ export const features: readonly Feature[] = [
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** The Kafka version of the metadata: 30 is 4.3-IV0. Tools derive the release of a cluster from it. */
   { name: 'metadata.version', minLevel: 30, maxLevel: 30, firstLevel: 30 },
+  /** Share groups, KIP-932, and their dead letters, KIP-1191. */
+  {
+    name: 'share.version',
+    minLevel: 0,
+    maxLevel: 2,
+    firstLevel: 0,
+    adds: { 1: 'serve share groups', 2: 'write dead letters' }
+  },
   /**
    * Each end of a transaction bumps the producer's epoch, and leaders add partitions to transactions, KIP-890. Coordinators and
    * leaders support both ways at any time: clients choose by this level.
@@ -42,6 +50,12 @@ export const features: readonly Feature[] = [
 
 /** The feature whose levels guard the formats of Gregor. */
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
+
+export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
+
+/** What a client is told while `share.version` is 0. */
+export const shareGroupsAreOff =
+  'Share groups are off in this cluster (share.version is 0). When all brokers are upgraded, turn them on: gregor queue enable'
 
 /** The levels of a feature that a node supports. */
 export interface LevelRange {

@@ -21,6 +21,8 @@ export {
   finalizedLevel,
   gregorVersion,
   levelsOf,
+  shareGroupsAreOff,
+  shareVersion,
   supportedFeatures,
   unsupportedFeature,
   type Feature,

@@ -12,6 +12,7 @@ import { quorumKeys } from './broker/quorum-keys.ts'
 import { quotaKeys } from './broker/quota-keys.ts'
 import { replicationKeys } from './broker/replication-keys.ts'
 import { saslKeys } from './broker/sasl-keys.ts'
+import { shareKeys } from './broker/share-keys.ts'
 import { tlsKeys } from './broker/tls-keys.ts'
 import { topicDefaultKeys } from './broker/topic-default-keys.ts'
 import { transactionKeys } from './broker/transaction-keys.ts'
@@ -26,6 +27,7 @@ export const brokerKeys = {
   ...replicationKeys,
   ...balanceKeys,
   ...groupKeys,
+  ...shareKeys,
   ...transactionKeys,
   ...networkKeys,
   ...quotaKeys,

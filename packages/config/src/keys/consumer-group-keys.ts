@@ -1,4 +1,5 @@
 import { type ConfigKey, configKeys, intKey } from '../config-key.ts'
+import { shareGroupKeys } from './share-group-keys.ts'
 import { unsupportedGroupKeys } from './unsupported-group-keys.ts'
 
 /** What can be set for one group (a config resource of type GROUP), with Kafka's names. */
@@ -29,5 +30,6 @@ export type ConsumerGroupKeyName = keyof typeof consumerGroupKeys
 /** Every config that a group may have, those for kinds of groups that are not there included. */
 export const allGroupKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(consumerGroupKeys),
+  ...Object.entries(shareGroupKeys),
   ...Object.entries(unsupportedGroupKeys)
 ])

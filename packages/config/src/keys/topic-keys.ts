@@ -119,6 +119,10 @@ export const topicKeys = configKeys({
   'follower.replication.throttled.replicas': throttledReplicas(
     'Replicas that copy no faster than follower.replication.throttled.rate of their broker while they are not in sync'
   ),
+  'errors.deadletterqueue.group.enable': booleanKey({
+    defaultValue: false,
+    doc: 'Whether share groups may write their dead letters to the topic (KIP-1191).'
+  }),
   'gregor.protected': booleanKey({
     defaultValue: false,
     own: true,

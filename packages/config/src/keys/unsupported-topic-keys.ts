@@ -15,7 +15,6 @@ export const unsupportedTopicKeys: Readonly<Record<string, ConfigKey>> = Object.
     ['remote.copy.lag.ms', 'long', 0, { brokerDefault: 'log.remote.copy.lag.ms' }],
     ['remote.copy.lag.bytes', 'long', -1, { brokerDefault: 'log.remote.copy.lag.bytes' }]
   ]),
-  ...group('share groups are not supported yet.', [['errors.deadletterqueue.group.enable', 'boolean', false]]),
   ...group('there is no separate limit for decompressed records yet. Use max.message.bytes.', [
     ['max.decompressed.message.bytes', 'int', 2_147_483_639, { brokerDefault: 'max.decompressed.message.bytes' }]
   ])

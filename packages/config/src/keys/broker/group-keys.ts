@@ -28,7 +28,7 @@ export const groupKeys = configKeys({
   'group.coordinator.rebalance.protocols': listKey({
     defaultValue: ['classic', 'consumer'],
     allowed: ['classic', 'consumer', 'share', 'streams'],
-    doc: 'The protocols that groups may use. share and streams are accepted, but such groups do not exist yet.'
+    doc: 'The protocols that groups may use. Share groups depend on the feature share.version instead. streams is accepted, but such groups do not exist yet.'
   }),
   'group.consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,

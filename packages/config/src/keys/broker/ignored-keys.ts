@@ -21,7 +21,16 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ...group('a new assignment is made as soon as it is needed.', [
     ['group.consumer.assignment.interval.ms', 'int', 1_000, { min: 0, dynamic: true }],
     ['group.consumer.min.assignment.interval.ms', 'int', 0],
-    ['group.consumer.max.assignment.interval.ms', 'int', 15_000]
+    ['group.consumer.max.assignment.interval.ms', 'int', 15_000],
+    ['group.share.assignment.interval.ms', 'int', 1_000, { min: 0, dynamic: true }],
+    ['group.share.min.assignment.interval.ms', 'int', 0],
+    ['group.share.max.assignment.interval.ms', 'int', 15_000]
+  ]),
+  ...group('the share coordinator writes without delay and compression, and sizes its own buffers.', [
+    ['share.coordinator.append.linger.ms', 'int', -1],
+    ['share.coordinator.cached.buffer.max.bytes', 'int', 1_048_588, { dynamic: true }],
+    ['share.coordinator.load.buffer.size', 'int', 5_242_880],
+    ['share.coordinator.state.topic.compression.codec', 'int', 0]
   ]),
   ...group('coordinators write waiting records at once, without a delay.', [
     ['group.coordinator.append.linger.ms', 'int', -1],
@@ -139,12 +148,6 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ...group('work on logs starts when it is needed, and failures are reported at once.', [
     ['log.initial.task.delay.ms', 'long', 30_000],
     ['log.dir.failure.timeout.ms', 'long', 30_000]
-  ]),
-  ...group('share groups are not supported yet.', [
-    ['share.coordinator.state.topic.num.partitions', 'int', 50],
-    ['share.coordinator.state.topic.replication.factor', 'short', 3],
-    ['share.coordinator.state.topic.min.isr', 'short', 2],
-    ['share.coordinator.state.topic.segment.bytes', 'int', 104_857_600]
   ])
 ])
 

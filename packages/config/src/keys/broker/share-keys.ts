@@ -1,0 +1,148 @@
+import { booleanKey, configKeys, intKey, listKey, shortKey, stringKey } from '../../config-key.ts'
+
+const lowerLimit = (name: string): string => `The lower limit for the group config share.${name}.`
+const upperLimit = (name: string): string => `The upper limit for the group config share.${name}.`
+
+/** Share groups (KIP-932) and their dead letters (KIP-1191). */
+export const shareKeys = configKeys({
+  'group.share.session.timeout.ms': intKey({
+    defaultValue: 45_000,
+    min: 1,
+    doc: 'How long a member of a share group may be silent before it is removed.'
+  }),
+  'group.share.min.session.timeout.ms': intKey({ defaultValue: 45_000, min: 1, doc: lowerLimit('session.timeout.ms') }),
+  'group.share.max.session.timeout.ms': intKey({ defaultValue: 60_000, min: 1, doc: upperLimit('session.timeout.ms') }),
+  'group.share.heartbeat.interval.ms': intKey({
+    defaultValue: 5000,
+    min: 1,
+    doc: 'How often members of share groups send heartbeats.'
+  }),
+  'group.share.min.heartbeat.interval.ms': intKey({
+    defaultValue: 5000,
+    min: 1,
+    doc: lowerLimit('heartbeat.interval.ms')
+  }),
+  'group.share.max.heartbeat.interval.ms': intKey({
+    defaultValue: 15_000,
+    min: 1,
+    doc: upperLimit('heartbeat.interval.ms')
+  }),
+  'group.share.max.size': intKey({
+    defaultValue: 200,
+    min: 1,
+    max: 1000,
+    doc: 'The maximum number of members in a share group.'
+  }),
+  'group.share.assignors': listKey({
+    defaultValue: ['simple'],
+    allowed: ['simple', 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor'],
+    ignored: true,
+    doc: 'Accepted for compatibility, without effect: simple is the only assignor.'
+  }),
+  'group.share.record.lock.duration.ms': intKey({
+    defaultValue: 30_000,
+    min: 1000,
+    max: 3_600_000,
+    doc: 'How long a member of a share group has a record to itself. Then the record is delivered again.'
+  }),
+  'group.share.min.record.lock.duration.ms': intKey({
+    defaultValue: 15_000,
+    min: 1000,
+    max: 30_000,
+    doc: lowerLimit('record.lock.duration.ms')
+  }),
+  'group.share.max.record.lock.duration.ms': intKey({
+    defaultValue: 60_000,
+    min: 30_000,
+    max: 3_600_000,
+    doc: upperLimit('record.lock.duration.ms')
+  }),
+  'group.share.delivery.count.limit': intKey({
+    defaultValue: 5,
+    min: 2,
+    max: 25,
+    doc: 'How often a share group delivers a record before it gives up.'
+  }),
+  'group.share.min.delivery.count.limit': intKey({
+    defaultValue: 2,
+    min: 2,
+    max: 5,
+    doc: lowerLimit('delivery.count.limit')
+  }),
+  'group.share.max.delivery.count.limit': intKey({
+    defaultValue: 10,
+    min: 5,
+    max: 25,
+    doc: upperLimit('delivery.count.limit')
+  }),
+  'group.share.partition.max.record.locks': intKey({
+    defaultValue: 2000,
+    min: 100,
+    max: 10_000,
+    doc: 'How many records of a partition the members of a share group can hold at the same time.'
+  }),
+  'group.share.min.partition.max.record.locks': intKey({
+    defaultValue: 100,
+    min: 100,
+    max: 2000,
+    doc: lowerLimit('partition.max.record.locks')
+  }),
+  'group.share.max.partition.max.record.locks': intKey({
+    defaultValue: 4000,
+    min: 2000,
+    max: 10_000,
+    doc: upperLimit('partition.max.record.locks')
+  }),
+  'group.share.partition.max.waiting.records': intKey({
+    defaultValue: 100_000,
+    min: 1,
+    max: 200_000,
+    own: true,
+    doc: 'How many records of a partition can wait in a share group: for their time, their key, another try, or the dead-letter topic. Later records are not delivered until there is room.'
+  }),
+  'group.share.max.share.sessions': intKey({
+    defaultValue: 2000,
+    min: 1,
+    doc: 'How many members of share groups can fetch from this broker.'
+  }),
+  'errors.deadletterqueue.topic.name.prefix': stringKey({
+    defaultValue: 'dlq.',
+    dynamic: true,
+    doc: 'How the names of dead-letter topics must begin. Empty = any name.'
+  }),
+  'errors.deadletterqueue.auto.create.topics.enable': booleanKey({
+    defaultValue: false,
+    dynamic: true,
+    doc: 'Whether a missing dead-letter topic is created when a share group needs it.'
+  }),
+  'share.coordinator.state.topic.num.partitions': intKey({
+    defaultValue: 50,
+    min: 1,
+    doc: 'The number of partitions with which __share_group_state is created.'
+  }),
+  'share.coordinator.state.topic.replication.factor': shortKey({
+    defaultValue: 3,
+    min: 1,
+    doc: 'The number of replicas with which __share_group_state is created.'
+  }),
+  'share.coordinator.state.topic.min.isr': shortKey({
+    defaultValue: 2,
+    min: 1,
+    doc: 'The min.insync.replicas with which __share_group_state is created.'
+  }),
+  'share.coordinator.state.topic.segment.bytes': intKey({
+    defaultValue: 104_857_600,
+    min: 1,
+    doc: 'The segment.bytes with which __share_group_state is created.'
+  }),
+  'share.coordinator.snapshot.update.records.per.snapshot': intKey({
+    defaultValue: 500,
+    min: 0,
+    doc: 'After how many changes the whole state of a partition in a share group is written again.'
+  }),
+  'share.coordinator.write.timeout.ms': intKey({
+    defaultValue: 5000,
+    min: 1,
+    doc: 'How long a write to __share_group_state may wait for the in-sync replicas.'
+  })
+})

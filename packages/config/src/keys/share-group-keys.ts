@@ -1,0 +1,111 @@
+import { booleanKey, configKeys, type ConfigValues, intKey, listKey, stringKey } from '../config-key.ts'
+
+/** The settings of a share group that the broker limits, by `group.share.min.…` and `group.share.max.…`. */
+export const limitedShareSettings = [
+  'session.timeout.ms',
+  'heartbeat.interval.ms',
+  'record.lock.duration.ms',
+  'delivery.count.limit',
+  'partition.max.record.locks'
+] as const
+
+function limited(name: (typeof limitedShareSettings)[number], defaultValue: number, doc: string) {
+  const limits = `The limits are group.share.min.${name} and group.share.max.${name}.`
+  return intKey({ defaultValue, min: 1, brokerDefault: `group.share.${name}`, doc: `${doc} ${limits}` })
+}
+
+/** What can be set for one share group (KIP-932). */
+export const shareGroupKeys = configKeys({
+  'share.auto.offset.reset': stringKey({
+    defaultValue: 'latest',
+    form: {
+      pattern:
+        /^(?:earliest|latest|by_duration:[Pp](?=.*\d)(?:\d+[Dd])?(?:[Tt](?=\d)(?:\d+[Hh])?(?:\d+[Mm])?(?:\d+(?:[.,]\d{1,9})?[Ss])?)?)$/,
+      words: 'earliest, latest, or by_duration: and a time such as PT1H or P2D'
+    },
+    doc: 'Where a share group begins in a partition that it has never read.'
+  }),
+  'share.isolation.level': stringKey({
+    defaultValue: 'read_uncommitted',
+    allowed: ['read_committed', 'read_uncommitted'],
+    doc: 'With read_committed, a share group gets the records of a transaction only when it has committed.'
+  }),
+  'share.session.timeout.ms': limited(
+    'session.timeout.ms',
+    45_000,
+    'How long a member may be silent before it is removed.'
+  ),
+  'share.heartbeat.interval.ms': limited('heartbeat.interval.ms', 5000, 'How often members send heartbeats.'),
+  'share.assignment.interval.ms': intKey({
+    defaultValue: 1000,
+    min: 0,
+    brokerDefault: 'group.share.assignment.interval.ms',
+    ignored: true,
+    doc: 'Accepted for compatibility, without effect: a new assignment is made as soon as it is needed.'
+  }),
+  'share.record.lock.duration.ms': limited(
+    'record.lock.duration.ms',
+    30_000,
+    'How long a member has a record to itself.'
+  ),
+  'share.delivery.count.limit': limited(
+    'delivery.count.limit',
+    5,
+    'How often a record is delivered before the group gives up.'
+  ),
+  'share.partition.max.record.locks': limited(
+    'partition.max.record.locks',
+    2000,
+    'How many records of a partition the members can hold at the same time.'
+  ),
+  'share.renew.acknowledge.enable': booleanKey({
+    defaultValue: true,
+    doc: 'Whether members may renew their locks (KIP-1222).'
+  }),
+  'share.ordering': stringKey({
+    defaultValue: 'none',
+    allowed: ['none', 'key'],
+    own: true,
+    doc: 'With key, a record is delivered only when all earlier records of its key and partition are done.'
+  }),
+  'share.release.backoff.mode': stringKey({
+    defaultValue: 'none',
+    allowed: ['none', 'fixed', 'linear', 'exponential'],
+    own: true,
+    doc: 'How the pause before another try grows with the number of deliveries. It follows a release or an expired lock, and varies by 20 %.'
+  }),
+  'share.release.backoff.ms': intKey({
+    defaultValue: 1000,
+    min: 1,
+    own: true,
+    doc: 'The pause after the first delivery.'
+  }),
+  'share.release.backoff.max.ms': intKey({
+    defaultValue: 60_000,
+    min: 1,
+    own: true,
+    doc: 'The longest pause before another try.'
+  }),
+  'share.time.headers.enable': booleanKey({
+    defaultValue: true,
+    own: true,
+    doc: 'Whether the group obeys the headers deliver-at and expires-at. Without them, and without share.ordering, the broker decompresses nothing.'
+  }),
+  'share.topic.priority': listKey({
+    defaultValue: [],
+    own: true,
+    doc: 'Topics whose records are delivered first, the most urgent one first. One answer in ten begins at the other end, so that no topic starves.'
+  }),
+  'errors.deadletterqueue.topic.name': stringKey({
+    defaultValue: '',
+    form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not begin with __' },
+    doc: 'The topic for records that are rejected, expire or reach the delivery limit (KIP-1191). It needs errors.deadletterqueue.group.enable. Empty = they are dropped.'
+  }),
+  'errors.deadletterqueue.copy.record.enable': booleanKey({
+    defaultValue: false,
+    doc: 'Whether a dead letter has the key, value and headers of its record. Otherwise it only says where the record is.'
+  })
+})
+
+/** The typed configs of a share group. */
+export type ShareGroupConfig = ConfigValues<typeof shareGroupKeys>
