@@ -22,6 +22,8 @@ export class Cluster {
   readonly #dial: Dial
   readonly #advice: string | undefined
   readonly #connections = new Map<string, Promise<Connection>>()
+  readonly #separate = new Set<Connection>()
+  #isClosed = false
   #brokers: ReadonlyMap<number, BrokerEndpoint> | undefined
   #any: Connection | undefined
 
@@ -74,10 +76,23 @@ export class Cluster {
 
   /** A connection to a broker by its id. */
   async broker(id: number): Promise<Connection> {
+    return this.at(await this.#endpoint(id))
+  }
+
+  /** A connection that no other caller uses, for requests that wait long or for state that ends with it. */
+  async separate(id: number): Promise<Connection> {
+    const connection = await this.#dial(await this.#endpoint(id))
+    for (const earlier of this.#separate) if (!earlier.open) this.#separate.delete(earlier)
+    if (this.#isClosed) connection.close()
+    else this.#separate.add(connection)
+    return connection
+  }
+
+  async #endpoint(id: number): Promise<BrokerEndpoint> {
     const endpoint = (await this.brokers()).get(id) ?? (await this.refresh()).get(id)
     if (endpoint === undefined)
       throw new CommandError(`broker ${id} is not in the cluster's metadata: it is down or does not exist`)
-    return this.at(endpoint)
+    return endpoint
   }
 
   /** The live brokers, sorted by id, from the last metadata response. */
@@ -147,6 +162,8 @@ export class Cluster {
   }
 
   close(): void {
+    this.#isClosed = true
+    for (const connection of this.#separate) connection.close()
     for (const connecting of this.#connections.values()) {
       void connecting.then(
         (connection) => connection.close(),

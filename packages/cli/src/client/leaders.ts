@@ -1,4 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
+import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import type { Cluster } from './cluster.ts'
 import { type TopicPartition, partitionText } from './partitions.ts'
 
@@ -8,7 +9,11 @@ export async function leadersOf(
   partitions: readonly TopicPartition[]
 ): Promise<ReadonlyMap<string, number>> {
   const names = [...new Set(partitions.map(({ topic }) => topic))]
-  const { topics } = await cluster.metadata(names)
+  return leadersIn(await cluster.metadata(names))
+}
+
+/** The same for all partitions in a response. */
+export function leadersIn({ topics }: MetadataResponse): ReadonlyMap<string, number> {
   const leaders = new Map<string, number>()
   for (const { name, partitions: all } of topics)
     for (const { partitionIndex, leaderId, errorCode } of all)

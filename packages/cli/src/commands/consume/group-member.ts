@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util'
-import { addressText } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import {
   ConsumerGroupHeartbeatApi,
@@ -7,18 +6,14 @@ import {
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { answerText, isTemporary } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
+import { CoordinatorLink, coordinatorPatienceMs, isRemoved, retryPauseMs } from '../../client/coordinator-link.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
 
 /** How long the other members wait for this one to release partitions; then it is removed. */
 const rebalanceTimeoutMs = 60_000
-const retryPauseMs = 250
-/** How long the coordinator may be unavailable. */
-const retryMs = 30_000
-/** The same after the user has stopped the command. */
+/** How long the coordinator may be unavailable after the user has stopped the command. */
 const leaveTimeoutMs = 5000
-/** Shorter interruptions are not reported. */
-const quietMs = 1000
 
 /** Special values of the member epoch (KIP-848). */
 const joining = 0
@@ -61,13 +56,12 @@ export class GroupMember {
   readonly #session: Session
   readonly #group: string
   readonly #options: MemberOptions
+  readonly #coordinator: CoordinatorLink
   #epoch = joining
   #assignment: Assignment = { incarnation: 0, topics: [] }
   #owned: Assignment['topics'] = []
   /** The partitions that the last heartbeat reported as owned. */
   #toldOwned: Assignment['topics'] | undefined
-  #connection: Connection | undefined
-  #trouble: { readonly since: number; told: boolean } | undefined
   #failure: unknown
   #ended = false
   #living: Promise<unknown> = Promise.resolve()
@@ -81,6 +75,10 @@ export class GroupMember {
     this.#session = session
     this.#group = options.group
     this.#options = options
+    this.#coordinator = new CoordinatorLink(session, options.group, {
+      apiKey: ConsumerGroupHeartbeatApi.key,
+      lack: 'does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0'
+    })
     this.id = session.newId()
     session.stopping.addEventListener('abort', this.#wake, { once: true })
   }
@@ -141,15 +139,15 @@ export class GroupMember {
       if (incarnation !== this.#assignment.incarnation) return undefined
       const said = await this.#try(request)
       if ('answer' in said) return said.answer
-      if (isLost(said.errorCode)) {
+      if (isRemoved(said.errorCode)) {
         this.#wake()
         return undefined
       }
-      const patienceMs = stopping.aborted ? leaveTimeoutMs : retryMs
+      const patienceMs = stopping.aborted ? leaveTimeoutMs : coordinatorPatienceMs
       if (!said.passes || clock.monotonicMs() - since > patienceMs)
         throw new CommandError(`${what}: ${said.why}`, { errorCode: said.errorCode })
       if (said.errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
-      else this.#connection = undefined
+      else this.#coordinator.forget()
       await pause(retryPauseMs, never)
     }
   }
@@ -164,7 +162,7 @@ export class GroupMember {
   > {
     try {
       const identity = { memberId: this.id, memberEpoch: this.#epoch }
-      const { errorCode, answer } = await request(await this.#coordinator(), identity)
+      const { errorCode, answer } = await request(await this.#coordinator.connection(), identity)
       if (errorCode === ErrorCode.NONE) return { answer }
       const passes = errorInfo(errorCode).retriable || errorCode === ErrorCode.STALE_MEMBER_EPOCH
       return { errorCode, why: answerText(errorCode), passes }
@@ -192,9 +190,9 @@ export class GroupMember {
         const { errorCode } = await connection.request(ConsumerGroupHeartbeatApi, message)
         return { errorCode, answer: undefined }
       })
-      if ('answer' in said || isLost(said.errorCode)) return
+      if ('answer' in said || isRemoved(said.errorCode)) return
       why = said.why
-      this.#connection = undefined
+      this.#coordinator.forget()
       await this.#session.pause(retryPauseMs, never)
     }
     this.#session.remark(
@@ -242,14 +240,14 @@ export class GroupMember {
     }
     let answer: ConsumerGroupHeartbeatResponse
     try {
-      answer = await (await this.#coordinator()).request(ConsumerGroupHeartbeatApi, message)
+      answer = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
     } catch (error) {
       if (!(error instanceof CommandError) || !isTemporary(error)) throw error
       return this.#troubled(error.message)
     }
     if (answer.errorCode !== ErrorCode.NONE) return this.#refused(answer, { joins })
     this.#toldOwned = owned
-    this.#trouble = undefined
+    this.#coordinator.answered()
     this.#epoch = answer.memberEpoch
     this.#takeAssignment(answer)
     return answer.heartbeatIntervalMs
@@ -274,7 +272,7 @@ export class GroupMember {
     { joins }: { readonly joins: boolean }
   ): number {
     const why = answerText(errorCode, errorMessage)
-    if (isLost(errorCode) && !joins) return this.#lost(why)
+    if (isRemoved(errorCode) && !joins) return this.#lost(why)
     if (errorInfo(errorCode).retriable) return this.#troubled(why)
     throw new CommandError(`group ${this.#group} does not take this member: ${why}`, { errorCode })
   }
@@ -293,35 +291,9 @@ export class GroupMember {
 
   /** The coordinator is unavailable or not ready: look it up again. */
   #troubled(why: string): number {
-    const now = this.#session.clock.monotonicMs()
-    this.#connection = undefined
     this.#toldOwned = undefined
-    this.#trouble ??= { since: now, told: false }
-    const lastedMs = now - this.#trouble.since
     const hasJoined = this.#epoch !== joining || this.#assignment.incarnation > 0
-    if (lastedMs > retryMs && !(hasJoined && this.#options.outlastsCoordinator === true))
-      throw new CommandError(`group ${this.#group} has no available coordinator: ${why}`)
-    if (lastedMs > quietMs && !this.#trouble.told) {
-      this.#trouble.told = true
-      this.#session.remark(`group ${this.#group}: the coordinator does not answer (${why}); retrying`)
-    }
+    this.#coordinator.failed(why, { waitsForEver: hasJoined && this.#options.outlastsCoordinator === true })
     return retryPauseMs
   }
-
-  async #coordinator(): Promise<Connection> {
-    if (this.#connection?.open === true) return this.#connection
-    const { cluster, pause } = this.#session
-    const connection = await cluster.coordinator(this.#group, pause)
-    if (!connection.served.has(ConsumerGroupHeartbeatApi.key))
-      throw new CommandError(
-        `${addressText(connection.address)} does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0`,
-        { errorCode: ErrorCode.UNSUPPORTED_VERSION }
-      )
-    return (this.#connection = connection)
-  }
 }
-
-const isLost = (errorCode: number): boolean =>
-  errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
-  errorCode === ErrorCode.FENCED_MEMBER_EPOCH ||
-  errorCode === ErrorCode.GROUP_ID_NOT_FOUND

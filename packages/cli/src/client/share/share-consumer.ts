@@ -1,0 +1,208 @@
+import { invariant } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import { CommandError } from '../../faults.ts'
+import { Alarm } from '../alarm.ts'
+import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
+import { LeaderLink, lockIsGone } from './leader-link.ts'
+import { Locks } from './locks.ts'
+import { findRoutes, type Routes } from './routes.ts'
+import { ShareMember, type ShareSubscription } from './share-member.ts'
+import type { FetchLimits } from './share-session.ts'
+
+/** While there are no records, each leader is asked this often. */
+const roundMs = 250
+const defaultBytesMax = 8 << 20
+/** Shorter interruptions are not reported. */
+const quietMs = 5000
+
+/** Trying again does not help against these. */
+const finalCodes: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.SASL_AUTHENTICATION_FAILED,
+  ErrorCode.UNSUPPORTED_VERSION
+])
+
+export interface TakeOptions {
+  readonly recordsMax: number
+  /** How long to wait for the first record. */
+  readonly waitMs: number
+  /** For each leader, which sends at least one batch. */
+  readonly bytesMax?: number
+  /** Ends the wait. Records that are acquired by then are returned. */
+  readonly signal?: AbortSignal
+}
+
+/**
+ * A consumer in a share group that acquires only what it is asked for, because each record that is acquired uses up a delivery. So
+ * it asks one leader at a time, and no fetch is under way between two calls of `take`.
+ */
+export class ShareConsumer {
+  readonly #session: ConsumerSession
+  readonly #subscription: ShareSubscription
+  readonly #member: ShareMember
+  readonly #locks: Locks
+  readonly #links = new Map<number, LeaderLink>()
+  /** Rings when another look may find records. */
+  readonly #alarm: Alarm
+  #routes: Routes | undefined
+  /** Counts up, so that each leader is the first in its turn. */
+  #round = 0
+  #faults: CommandError[] = []
+  #trouble: { readonly sinceMs: number; told: boolean } | undefined
+  #taking: Promise<unknown> | undefined
+  #isClosed = false
+
+  constructor(session: ConsumerSession, subscription: ShareSubscription) {
+    this.#session = session
+    this.#subscription = subscription
+    this.#alarm = new Alarm(session.pause)
+    this.#locks = new Locks(session.clock)
+    this.#member = new ShareMember(session, subscription, this.#alarm.ring)
+  }
+
+  get memberId(): string {
+    return this.#member.id
+  }
+
+  get isAssigned(): boolean {
+    return this.#member.assignment.length > 0
+  }
+
+  /** Whether the last look for records reached all partitions of an assignment. */
+  get seesAll(): boolean {
+    return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0
+  }
+
+  get locksHeld(): number {
+    this.#locks.removeExpired()
+    return this.#locks.size
+  }
+
+  /** Rejects when the group refuses the member. */
+  join(): Promise<void> {
+    return this.#member.join()
+  }
+
+  /** Acquires up to `recordsMax` records. One call at a time. Rejects only with faults that do not pass. */
+  async take(options: TakeOptions): Promise<Delivery[]> {
+    invariant(this.#taking === undefined, 'a share consumer takes for one caller at a time')
+    const signals = [this.#session.stopping, ...(options.signal === undefined ? [] : [options.signal])]
+    for (const signal of signals) signal.addEventListener('abort', this.#alarm.ring)
+    const taking = this.#take(options, () => this.#isClosed || signals.some(({ aborted }) => aborted))
+    this.#taking = taking.catch(() => {})
+    try {
+      return await taking
+    } finally {
+      this.#taking = undefined
+      for (const signal of signals) signal.removeEventListener('abort', this.#alarm.ring)
+    }
+  }
+
+  /** Calls that are made together travel in one request. */
+  async acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
+    const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
+    if (link === undefined) return lockIsGone
+    const outcome = await link.acknowledge(lock, verdict)
+    // The record itself may be available now, or the next of its key.
+    if (verdict !== 'renew') this.#alarm.ring()
+    return outcome
+  }
+
+  /** Releases the records that it still has, and leaves the group. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#alarm.ring()
+    await this.#taking
+    await Promise.all(Array.from(this.#links.values(), (link) => link.close()))
+    await this.#member.leave()
+  }
+
+  async #take(
+    { recordsMax, waitMs, bytesMax = defaultBytesMax }: TakeOptions,
+    isOver: () => boolean
+  ): Promise<Delivery[]> {
+    const { clock } = this.#session
+    const endMs = clock.monotonicMs() + waitMs
+    while (!isOver()) {
+      this.#member.check()
+      this.#alarm.reset()
+      const roundEndMs = Math.min(endMs, clock.monotonicMs() + roundMs)
+      const deliveries = await this.#askLeaders({ recordsMax, bytesMax }, roundEndMs)
+      this.#judgeFaults({ mayThrow: deliveries.length === 0 })
+      if (deliveries.length > 0) return deliveries
+      await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
+      if (clock.monotonicMs() >= endMs) break
+    }
+    return []
+  }
+
+  /** The last leader of a round may wait for records until `endMs`. */
+  async #askLeaders(limits: Omit<FetchLimits, 'waitMs'>, endMs: number): Promise<Delivery[]> {
+    const routes = [...(await this.#currentRoutes())]
+    const first = this.#round++ % Math.max(routes.length, 1)
+    const inTurn = [...routes.slice(first), ...routes.slice(0, first)]
+    let deliveries: Delivery[] = []
+    for (const [index, [leader, partitions]] of inTurn.entries()) {
+      const recordsMax = limits.recordsMax - deliveries.length
+      if (recordsMax === 0) break
+      // A connection answers in order: an acknowledgement would have to wait for the fetch.
+      const mayWait = index === inTurn.length - 1 && !this.#alarm.hasRung && this.locksHeld === 0
+      const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
+      const fetched = await this.#noting(this.#linkTo(leader).fetch(partitions, { ...limits, recordsMax, waitMs }))
+      deliveries = deliveries.concat(fetched?.deliveries ?? [])
+      this.#faults.push(...(fetched?.faults ?? []))
+    }
+    return deliveries
+  }
+
+  async #currentRoutes(): Promise<Routes['byLeader']> {
+    const { assignment } = this.#member
+    const areCurrent = this.#routes?.assignment === assignment && this.#routes.areComplete && this.#faults.length === 0
+    this.#faults = []
+    if (!areCurrent) {
+      const found = await this.#noting(findRoutes(this.#session.cluster, this.#subscription.topics, assignment))
+      this.#routes = found ?? this.#routes
+    }
+    const byLeader = this.#routes?.byLeader ?? new Map()
+    for (const [leader, link] of this.#links) {
+      if (byLeader.has(leader) || this.#locks.anyAt(leader)) continue
+      this.#links.delete(leader)
+      await link.close()
+    }
+    return byLeader
+  }
+
+  #linkTo(leader: number): LeaderLink {
+    const member = { groupId: this.#subscription.group, memberId: this.#member.id }
+    const link = this.#links.get(leader) ?? new LeaderLink(this.#session, { leader, member, locks: this.#locks })
+    this.#links.set(leader, link)
+    return link
+  }
+
+  /** One broker that fails does not keep the member from the others. */
+  async #noting<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+    try {
+      return await asked
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error
+      this.#faults.push(error)
+      return undefined
+    }
+  }
+
+  #judgeFaults({ mayThrow }: { readonly mayThrow: boolean }): void {
+    const final = this.#faults.find(({ errorCode }) => finalCodes.has(errorCode))
+    if (final !== undefined && mayThrow) throw final
+    const fault = final ?? this.#faults[0]
+    if (fault === undefined) {
+      this.#trouble = undefined
+      return
+    }
+    const nowMs = this.#session.clock.monotonicMs()
+    this.#trouble ??= { sinceMs: nowMs, told: false }
+    if (this.#trouble.told || nowMs - this.#trouble.sinceMs < quietMs) return
+    this.#trouble.told = true
+    this.#session.remark(`cannot fetch records (${fault.message}); retrying`)
+  }
+}
