@@ -25,6 +25,7 @@ export type {
   TransactionWrite
 } from './ports.ts'
 export { ProducerIdManager } from './transactions/producer-id-manager.ts'
+export { ShareStateClient } from './share-state/share-state-client.ts'
 export { advertisedApis, neededAccess } from './handlers/all.ts'
 export type { Need } from './access/access.ts'
 export { resourceWords } from './access/client-rights.ts'

@@ -10,7 +10,7 @@ import type {
   Random,
   Scheduler
 } from '@gregor/base'
-import type { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
+import type { GroupCoordinator, ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { Api, RecordsFault } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
@@ -180,6 +180,8 @@ export interface BrokerPorts {
   readonly replicas: Replicas
   readonly groups: GroupPort
   readonly transactions: TransactionPort
+  /** The share coordinators of all brokers. */
+  readonly shareStates: ShareStates
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
   readonly checkSchemas: CheckSchemas

@@ -7,6 +7,7 @@ import { actor, type AuditLog } from '../audit/audit-log.ts'
 import type { AdminForwarder, MetadataSource } from '../ports.ts'
 import { forwardedFrom } from '../requests/forward.ts'
 import type { RequestContext } from '../requests/request-context.ts'
+import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
 
 /** Topics that are created at a time; the client's retry creates the others. */
@@ -118,6 +119,7 @@ const codeForClients = (errorCode: number): number =>
 function topicSpec(name: string, settings: BrokerConfigValues): CreatableTopicInput {
   if (name === internalTopics.consumerOffsets) return consumerOffsetsSpec(settings)
   if (name === internalTopics.transactionState) return transactionStateSpec(settings)
+  if (name === internalTopics.shareGroupState) return shareGroupStateSpec(settings)
   return {
     name,
     numPartitions: settings['num.partitions'],

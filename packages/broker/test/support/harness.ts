@@ -23,6 +23,7 @@ import { ClientQuotas } from '../../src/quotas/client-quotas.ts'
 import { UnreachableBrokers } from '../../src/metadata/unreachable-brokers.ts'
 import type { ClientConnection } from '../../src/requests/request-context.ts'
 import { brokerRequestServer } from '../../src/requests/broker-requests.ts'
+import { ShareStateClient } from '../../src/share-state/share-state-client.ts'
 import { FakeBrokers } from './fake-brokers.ts'
 import { FakeCluster, type FakeBroker } from './fake-cluster.ts'
 import { FakeController } from './fake-controller.ts'
@@ -126,6 +127,15 @@ export class Harness {
       replicas: this.replicas,
       groups: this.groups,
       transactions: this.transactions,
+      shareStates: new ShareStateClient({
+        metadata: this.cluster,
+        brokers: this.brokers,
+        controller: this.controller,
+        settings: this.config.values,
+        clock: time,
+        scheduler: time,
+        logger: this.logger
+      }),
       brokers: this.brokers,
       logDirs: {
         paths: ['/a', '/b'],

@@ -86,6 +86,8 @@ export function replicationSettings(brokers: number): Record<string, string> {
     'min.insync.replicas': inSync,
     'offsets.topic.replication.factor': replicas,
     'transaction.state.log.replication.factor': replicas,
-    'transaction.state.log.min.isr': inSync
+    'transaction.state.log.min.isr': inSync,
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.min.isr': inSync
   }
 }

@@ -16,7 +16,8 @@ import {
   createBrokerMemory,
   clusterView,
   planMemory,
-  prepareWithin
+  prepareWithin,
+  ShareStateClient
 } from '@gregor/broker'
 import { type ControllerNode, createControllerNode } from '@gregor/controller'
 import { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
@@ -188,6 +189,7 @@ class Node {
   #replicas: ReplicaManager | undefined
   #groups: GroupCoordinator | undefined
   #transactions: TransactionCoordinator | undefined
+  #shareStates: ShareStateClient | undefined
   #brokerRequests: BrokerRequests | undefined
   #broker: KafkaBroker | undefined
   #opening = false
@@ -292,6 +294,7 @@ class Node {
     await this.#broker?.stop({ graceMs: requestGraceMs })
     this.#groups?.close()
     this.#transactions?.close()
+    this.#shareStates?.close()
     await this.#replicas?.shutdown()
     this.#brokerPeers?.close()
     logger.info({}, 'shutdown: leaving the quorum')
@@ -345,6 +348,13 @@ class Node {
       peers: brokerPeers,
       serve: () => (this.#serving ? this.#broker?.serveBrokerRequest : undefined)
     })
+    const shareStates = new ShareStateClient({
+      ...platformFor(platform, 'coordinator'),
+      metadata: controller,
+      controller: client,
+      brokers,
+      settings: values
+    })
     const groups = new GroupCoordinator({
       ...platformFor(platform, 'coordinator'),
       settings: groupSettings(values),
@@ -392,6 +402,7 @@ class Node {
         replicas,
         groups,
         transactions,
+        shareStates,
         brokers,
         checkSchemas: platform.schemaChecks?.(this.#http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
         logDirs: this.#logs
@@ -403,6 +414,7 @@ class Node {
     this.#replicas = replicas
     this.#groups = groups
     this.#transactions = transactions
+    this.#shareStates = shareStates
     this.#brokerRequests = brokers
     return controller
   }

@@ -1,0 +1,244 @@
+import {
+  type BrokerId,
+  type Clock,
+  groupBy,
+  type LeaderEpoch,
+  type Logger,
+  NO_BROKER,
+  type Scheduler,
+  type Timer
+} from '@gregor/base'
+import type { BrokerConfigValues } from '@gregor/config'
+import {
+  type SavedState,
+  shareKeyName,
+  type SharePartitionKey,
+  type ShareStates,
+  type StateChange,
+  type StateOutcome,
+  type StateSummary,
+  withoutState
+} from '@gregor/coordinator'
+import { internalTopics } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { DeleteShareGroupStateApi } from '@gregor/protocol/messages/delete-share-group-state'
+import { InitializeShareGroupStateApi } from '@gregor/protocol/messages/initialize-share-group-state'
+import { ReadShareGroupStateApi } from '@gregor/protocol/messages/read-share-group-state'
+import { ReadShareGroupStateSummaryApi } from '@gregor/protocol/messages/read-share-group-state-summary'
+import { WriteShareGroupStateApi } from '@gregor/protocol/messages/write-share-group-state'
+import { coordinatorPartition } from '../groups/coordinator-partition.ts'
+import { createTopicCreator, type TopicCreator } from '../metadata/topic-creator.ts'
+import { LogLimiter } from '../network/log-limiter.ts'
+import type { AdminForwarder, BrokerPort, MetadataSource } from '../ports.ts'
+import { brokerConnection } from '../requests/request-context.ts'
+import { type StateApi, stateRequest } from './state-requests.ts'
+import { stateTopicProblem } from './state-topic.ts'
+
+/** A call is not sent again after this time. */
+const GIVE_UP_MS = 10_000
+/** How long one request may take. */
+const ATTEMPT_MS = 5_000
+/** For what no change of the metadata announces, such as the end of a coordinator's loading. */
+const RETRY_MS = 50
+
+const topic = internalTopics.shareGroupState
+
+const retriable: ReadonlySet<number> = new Set([
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.NOT_COORDINATOR
+])
+
+interface Ports {
+  readonly metadata: MetadataSource
+  readonly brokers: BrokerPort
+  readonly controller: AdminForwarder
+  readonly settings: BrokerConfigValues
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
+interface Call {
+  readonly api: StateApi<object, StateOutcome>
+  readonly key: SharePartitionKey
+  readonly fields: object
+  readonly giveUpAtMs: number
+  resolve(answer: StateOutcome): void
+}
+
+/** A request that is under way. */
+interface Flight {
+  readonly broker: BrokerId
+  /** Those that still wait for its response. */
+  readonly calls: Set<Call>
+}
+
+/**
+ * Takes calls to the share coordinators, which are the leaders of the partitions of __share_group_state. The calls of one turn
+ * of the event loop share a request if they have the same coordinator, group and kind. Each may arrive more than once.
+ */
+export class ShareStateClient implements ShareStates {
+  readonly #ports: Ports
+  readonly #topicCreator: TopicCreator
+  readonly #log: LogLimiter
+  readonly #flights = new Set<Flight>()
+  /** To be sent at the end of this turn. */
+  #due: Call[] = []
+  /** To be sent again: they had no coordinator, or it did not serve them. */
+  #stranded: Call[] = []
+  #retry: Timer | undefined
+  #creating = false
+  #closed = false
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+    this.#topicCreator = createTopicCreator(ports)
+    this.#log = new LogLimiter(ports.logger, ports.clock, { intervalMs: 60_000 })
+    ports.metadata.onDelta(() => this.#leadersChanged())
+  }
+
+  initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
+    return this.#call(InitializeShareGroupStateApi, key, start)
+  }
+
+  read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState> {
+    return this.#call(ReadShareGroupStateApi, key, { leaderEpoch })
+  }
+
+  write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome> {
+    return this.#call(WriteShareGroupStateApi, key, change)
+  }
+
+  readSummary(key: SharePartitionKey): Promise<StateSummary> {
+    if (!this.#topicExists) return Promise.resolve(withoutState(ErrorCode.NONE))
+    return this.#call(ReadShareGroupStateSummaryApi, key, { leaderEpoch: -1 })
+  }
+
+  delete(key: SharePartitionKey): Promise<StateOutcome> {
+    if (!this.#topicExists) return Promise.resolve(withoutState(ErrorCode.NONE))
+    return this.#call(DeleteShareGroupStateApi, key, {})
+  }
+
+  /** Fails the calls that wait, and all later ones. */
+  close(): void {
+    this.#closed = true
+    this.#retry?.cancel()
+    const flying = [...this.#flights].flatMap(({ calls }) => [...calls])
+    for (const { calls } of this.#flights) calls.clear()
+    for (const call of [...this.#due.splice(0), ...this.#stranded.splice(0), ...flying]) this.#enqueue(call)
+  }
+
+  get #topicExists(): boolean {
+    return this.#ports.metadata.image.topicByName(topic) !== undefined
+  }
+
+  #call<Fields extends object, Answer extends StateOutcome>(
+    api: StateApi<Fields, Answer>,
+    key: SharePartitionKey,
+    fields: Omit<NoInfer<Fields>, 'partition'>
+  ): Promise<Answer> {
+    const giveUpAtMs = this.#ports.clock.monotonicMs() + GIVE_UP_MS
+    return new Promise((resolve) => {
+      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (answer) => resolve(answer as Answer) })
+    })
+  }
+
+  #enqueue(call: Call): void {
+    if (this.#closed) fail(call, 'This broker is shutting down')
+    else if (this.#due.push(call) === 1) this.#ports.scheduler.defer(() => this.#flush())
+  }
+
+  #flush(): void {
+    const due = this.#due
+    this.#due = []
+    for (const [broker, calls] of groupBy(due, (call) => this.#coordinatorOf(call))) {
+      if (broker === NO_BROKER) this.#awaitCoordinator(calls)
+      else {
+        const requests = groupBy(calls, ({ api, key }) => `${api.key} ${key.groupId}`)
+        for (const ofRequest of requests.values()) void this.#send(broker, ofRequest)
+      }
+    }
+  }
+
+  #coordinatorOf({ key }: Call): BrokerId {
+    return coordinatorPartition(this.#ports.metadata.image, { topic, key: shareKeyName(key) })?.leader ?? NO_BROKER
+  }
+
+  #awaitCoordinator(calls: readonly Call[]): void {
+    const { metadata, settings } = this.#ports
+    const problem = stateTopicProblem(metadata.image, settings)
+    if (problem !== undefined) {
+      this.#log.warn(topic, {}, problem)
+      for (const call of calls) fail(call, problem)
+      return
+    }
+    if (!this.#topicExists) void this.#createTopic()
+    for (const call of calls) this.#strand(call, `A partition of ${topic} has no leader`)
+  }
+
+  async #createTopic(): Promise<void> {
+    if (this.#creating) return
+    this.#creating = true
+    await this.#topicCreator.create([topic], { connection: brokerConnection, clientId: '' })
+    this.#creating = false
+  }
+
+  async #send(broker: BrokerId, calls: readonly Call[]): Promise<void> {
+    const { brokers, logger } = this.#ports
+    const { api } = calls[0]!
+    const { request, order } = stateRequest(calls)
+    const flight = { broker, calls: new Set(calls) }
+    this.#flights.add(flight)
+    try {
+      const { results } = await brokers.ask(broker, api, { version: api.versions.max, request, deadlineMs: ATTEMPT_MS })
+      const answers = results.flatMap(({ partitions }) => partitions)
+      for (const [index, answer] of answers.entries()) {
+        if (flight.calls.delete(order[index]!)) this.#answered(order[index]!, answer)
+      }
+    } catch (error) {
+      logger.debug({ coordinator: broker, err: error }, 'A share coordinator did not answer')
+    }
+    this.#flights.delete(flight)
+    for (const call of flight.calls) this.#strand(call, `The share coordinator, broker ${broker}, does not answer`)
+  }
+
+  #answered(call: Call, answer: StateOutcome): void {
+    const { errorCode, errorMessage } = answer
+    const { topicId, partition } = call.key
+    // The coordinator's metadata may be older than ours.
+    const isBehind =
+      errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
+      this.#ports.metadata.image.partition(topicId, partition) !== undefined
+    if (isBehind || retriable.has(errorCode)) this.#strand(call, errorMessage ?? 'The share coordinator is not ready')
+    else call.resolve(answer)
+  }
+
+  #strand(call: Call, why: string): void {
+    const { clock, scheduler } = this.#ports
+    if (clock.monotonicMs() >= call.giveUpAtMs) return fail(call, why)
+    this.#stranded.push(call)
+    this.#retry ??= scheduler.after(RETRY_MS, () => {
+      this.#retry = undefined
+      this.#sendStranded()
+    })
+  }
+
+  #sendStranded(): void {
+    for (const call of this.#stranded.splice(0)) this.#enqueue(call)
+  }
+
+  /** A coordinator that hangs is not waited for once it has a successor. */
+  #leadersChanged(): void {
+    for (const { broker, calls } of this.#flights) {
+      for (const call of calls) {
+        if (this.#coordinatorOf(call) !== broker && calls.delete(call)) this.#enqueue(call)
+      }
+    }
+    this.#sendStranded()
+  }
+}
+
+function fail(call: Call, why: string): void {
+  call.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE, why))
+}
