@@ -9,6 +9,10 @@ export interface TopicPartition {
 /** `topic-0`, as Kafka writes it; also the key of maps by partition. */
 export const partitionText = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
+/** Sorts by topic, then by partition. */
+export const byPlace = (a: TopicPartition, b: TopicPartition): number =>
+  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
+
 /** Partitions grouped by topic, as requests have them. */
 export function byTopic<Item extends TopicPartition>(
   items: readonly Item[]

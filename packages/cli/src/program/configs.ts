@@ -3,12 +3,12 @@ import type { ResourceKind } from '../commands/configs/resources.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-const kind = (): Argument => new Argument('<kind>').choices(['topic', 'broker'])
+const kind = (): Argument => new Argument('<kind>').choices(['topic', 'broker', 'group'])
 const name = (): Argument =>
-  new Argument('<name>', 'name of the topic or id of the broker; "default" means all brokers')
+  new Argument('<name>', 'name of the topic or group, or id of the broker; "default" means all brokers')
 
 export function addConfigs(program: Command): void {
-  const configs = family(program, 'configs', 'describe, set and unset the configs of topics and brokers')
+  const configs = family(program, 'configs', 'describe, set and unset the configs of topics, brokers and groups')
   clusterCommand(configs, 'describe', 'show the configs that are set, and where')
     .addArgument(kind())
     .addArgument(name())

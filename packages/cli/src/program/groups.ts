@@ -4,9 +4,14 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addGroups(program: Command): void {
-  const groups = family(program, 'groups', 'list, describe and delete consumer groups, reset their offsets')
-  clusterCommand(groups, 'list', 'list the groups of all coordinators').action((options: ClusterOptions) =>
-    onCluster(options, async (session) => (await import('../commands/groups/list.ts')).listGroups(session))
+  const groups = family(
+    program,
+    'groups',
+    'list, describe and delete consumer groups and share groups, reset their offsets'
+  )
+  clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
+    (options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('../commands/groups/list.ts')).listGroups(session))
   )
   clusterCommand(groups, 'describe', 'show members, their partitions, and the lag in records and time')
     .argument('<group...>')
@@ -37,6 +42,7 @@ export function addGroups(program: Command): void {
       wholeNumber({ min: -Number.MAX_SAFE_INTEGER })
     )
     .option('--from-group <group>', 'to the offsets of another group; --all-topics takes all that it has')
+    .option('--share', 'if the group does not exist, make it a share group')
     .option('--execute', 'set the offsets')
     .action((group: string, options: ClusterOptions & ResetOptions) =>
       onCluster(options, async (session) =>

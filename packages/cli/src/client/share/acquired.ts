@@ -1,5 +1,4 @@
 import { batchesOf, isControl, type KafkaRecord, ProtocolError, recordsOf } from '@gregor/protocol'
-import { decompressedBytesMax } from '../fetch.ts'
 
 /** Offsets that a leader has locked for a member. */
 export interface AcquiredRange {
@@ -18,7 +17,7 @@ export interface Acquired {
 }
 
 /** A leader sends whole batches. Only the records in `ranges` belong to the member (KIP-932). */
-export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[]): Acquired {
+export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], decompressedBytesMax: number): Acquired {
   const counts = new Map<number, number>()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges)
     for (let offset = firstOffset; offset <= lastOffset; offset++) counts.set(offset, deliveryCount)

@@ -43,21 +43,30 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
 const outcomeOf = (errorCode: number | undefined, why: string): Outcome =>
   lostCodes.has(errorCode) ? { status: 'lost', why } : { status: 'failed', why, errorCode }
 
+interface LinkOptions {
+  readonly leader: number
+  readonly member: MemberName
+  readonly locks: Locks
+  readonly decompressedBytesMax: number
+}
+
 /** Fetches and acknowledges at one leader, over as many share sessions as it takes. */
 export class LeaderLink {
   readonly #session: ConsumerSession
   readonly #leader: number
   readonly #member: MemberName
   readonly #locks: Locks
+  readonly #decompressedBytesMax: number
   readonly #turn = new Gate(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
 
-  constructor(session: ConsumerSession, options: { leader: number; member: MemberName; locks: Locks }) {
+  constructor(session: ConsumerSession, options: LinkOptions) {
     this.#session = session
     this.#leader = options.leader
     this.#member = options.member
     this.#locks = options.locks
+    this.#decompressedBytesMax = options.decompressedBytesMax
   }
 
   fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
@@ -113,7 +122,7 @@ export class LeaderLink {
         const at = { topicId, topic, partition }
         if (errorCode !== ErrorCode.NONE)
           faults.push(new CommandError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { errorCode }))
-        const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords)
+        const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, this.#decompressedBytesMax)
         for (const record of records) {
           const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, lockMs)
           deliveries.push({ ...record, topic, partition, lock, lockMs })

@@ -2,15 +2,17 @@ import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { CommandError } from '../../faults.ts'
 import { Alarm } from '../alarm.ts'
+import { decompressedBytesMax } from '../fetch.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
 import { Locks } from './locks.ts'
-import { findRoutes, type Routes } from './routes.ts'
+import { type Routes, routesOf } from './routes.ts'
 import { ShareMember, type ShareSubscription } from './share-member.ts'
-import type { FetchLimits } from './share-session.ts'
 
 /** While there are no records, each leader is asked this often. */
 const roundMs = 250
+/** New partitions are noticed after this time at the latest. */
+const routesMs = 10_000
 const defaultBytesMax = 8 << 20
 /** Shorter interruptions are not reported. */
 const quietMs = 5000
@@ -23,7 +25,16 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.UNSUPPORTED_VERSION
 ])
 
+export interface ConsumerOptions extends ShareSubscription {
+  /** Fetch from all partitions of the topics, whichever are assigned. Leaders allow that. */
+  readonly everyPartition?: boolean
+  /** Records in a larger batch are released. */
+  readonly decompressedBytesMax?: number
+}
+
 export interface TakeOptions {
+  /** Only from these of its topics. */
+  readonly topics?: readonly string[]
   readonly recordsMax: number
   /** How long to wait for the first record. */
   readonly waitMs: number
@@ -39,13 +50,14 @@ export interface TakeOptions {
  */
 export class ShareConsumer {
   readonly #session: ConsumerSession
-  readonly #subscription: ShareSubscription
+  readonly #options: ConsumerOptions
   readonly #member: ShareMember
   readonly #locks: Locks
   readonly #links = new Map<number, LeaderLink>()
   /** Rings when another look may find records. */
   readonly #alarm: Alarm
   #routes: Routes | undefined
+  #routesEndMs = 0
   /** Counts up, so that each leader is the first in its turn. */
   #round = 0
   #faults: CommandError[] = []
@@ -53,12 +65,12 @@ export class ShareConsumer {
   #taking: Promise<unknown> | undefined
   #isClosed = false
 
-  constructor(session: ConsumerSession, subscription: ShareSubscription) {
+  constructor(session: ConsumerSession, options: ConsumerOptions) {
     this.#session = session
-    this.#subscription = subscription
+    this.#options = options
     this.#alarm = new Alarm(session.pause)
     this.#locks = new Locks(session.clock)
-    this.#member = new ShareMember(session, subscription, this.#alarm.ring)
+    this.#member = new ShareMember(session, options, this.#reroute)
   }
 
   get memberId(): string {
@@ -82,6 +94,12 @@ export class ShareConsumer {
   /** Rejects when the group refuses the member. */
   join(): Promise<void> {
     return this.#member.join()
+  }
+
+  /** Changes the topics. Records that it has of other topics can still be acknowledged. */
+  subscribe(topics: readonly string[]): void {
+    this.#member.subscribe(topics)
+    this.#reroute()
   }
 
   /** Acquires up to `recordsMax` records. One call at a time. Rejects only with faults that do not pass. */
@@ -118,17 +136,19 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  async #take(
-    { recordsMax, waitMs, bytesMax = defaultBytesMax }: TakeOptions,
-    isOver: () => boolean
-  ): Promise<Delivery[]> {
+  readonly #reroute = (): void => {
+    this.#routesEndMs = -Infinity
+    this.#alarm.ring()
+  }
+
+  async #take(options: TakeOptions, isOver: () => boolean): Promise<Delivery[]> {
     const { clock } = this.#session
-    const endMs = clock.monotonicMs() + waitMs
+    const endMs = clock.monotonicMs() + options.waitMs
     while (!isOver()) {
       this.#member.check()
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + roundMs)
-      const deliveries = await this.#askLeaders({ recordsMax, bytesMax }, roundEndMs)
+      const deliveries = await this.#askLeaders(options, roundEndMs)
       this.#judgeFaults({ mayThrow: deliveries.length === 0 })
       if (deliveries.length > 0) return deliveries
       await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
@@ -138,18 +158,22 @@ export class ShareConsumer {
   }
 
   /** The last leader of a round may wait for records until `endMs`. */
-  async #askLeaders(limits: Omit<FetchLimits, 'waitMs'>, endMs: number): Promise<Delivery[]> {
-    const routes = [...(await this.#currentRoutes())]
+  async #askLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
+    const { topics, bytesMax = defaultBytesMax } = options
+    const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
+      leader,
+      partitions: topics === undefined ? all : all.filter(({ topic }) => topics.includes(topic))
+    })).filter(({ partitions }) => partitions.length > 0)
     const first = this.#round++ % Math.max(routes.length, 1)
     const inTurn = [...routes.slice(first), ...routes.slice(0, first)]
     let deliveries: Delivery[] = []
-    for (const [index, [leader, partitions]] of inTurn.entries()) {
-      const recordsMax = limits.recordsMax - deliveries.length
+    for (const [index, { leader, partitions }] of inTurn.entries()) {
+      const recordsMax = options.recordsMax - deliveries.length
       if (recordsMax === 0) break
       // A connection answers in order: an acknowledgement would have to wait for the fetch.
       const mayWait = index === inTurn.length - 1 && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
-      const fetched = await this.#noting(this.#linkTo(leader).fetch(partitions, { ...limits, recordsMax, waitMs }))
+      const fetched = await this.#noting(this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs }))
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
     }
@@ -157,14 +181,16 @@ export class ShareConsumer {
   }
 
   async #currentRoutes(): Promise<Routes['byLeader']> {
-    const { assignment } = this.#member
-    const areCurrent = this.#routes?.assignment === assignment && this.#routes.areComplete && this.#faults.length === 0
+    const { cluster, clock } = this.#session
+    const isStale = !this.#routes?.areComplete || this.#faults.length > 0 || clock.monotonicMs() >= this.#routesEndMs
     this.#faults = []
-    if (!areCurrent) {
-      const found = await this.#noting(findRoutes(this.#session.cluster, this.#subscription.topics, assignment))
-      this.#routes = found ?? this.#routes
+    if (isStale) {
+      this.#routesEndMs = clock.monotonicMs() + routesMs
+      const assignment = this.#options.everyPartition === true ? undefined : this.#member.assignment
+      const metadata = await this.#noting(cluster.metadata(this.#member.topics))
+      if (metadata !== undefined) this.#routes = routesOf(metadata, assignment)
     }
-    const byLeader = this.#routes?.byLeader ?? new Map()
+    const byLeader = this.#routes?.byLeader ?? new Map<number, never>()
     for (const [leader, link] of this.#links) {
       if (byLeader.has(leader) || this.#locks.anyAt(leader)) continue
       this.#links.delete(leader)
@@ -174,8 +200,15 @@ export class ShareConsumer {
   }
 
   #linkTo(leader: number): LeaderLink {
-    const member = { groupId: this.#subscription.group, memberId: this.#member.id }
-    const link = this.#links.get(leader) ?? new LeaderLink(this.#session, { leader, member, locks: this.#locks })
+    const member = { groupId: this.#options.group, memberId: this.#member.id }
+    const link =
+      this.#links.get(leader) ??
+      new LeaderLink(this.#session, {
+        leader,
+        member,
+        locks: this.#locks,
+        decompressedBytesMax: this.#options.decompressedBytesMax ?? decompressedBytesMax
+      })
     this.#links.set(leader, link)
     return link
   }

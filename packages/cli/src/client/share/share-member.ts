@@ -26,7 +26,7 @@ export interface ShareSubscription {
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession
-  readonly #subscription: ShareSubscription
+  #subscription: ShareSubscription
   readonly #onChange: () => void
   readonly #coordinator: CoordinatorLink
   readonly #alarm: Alarm
@@ -53,6 +53,17 @@ export class ShareMember {
   /** Another object after each change. */
   get assignment(): ShareAssignment {
     return this.#assignment
+  }
+
+  get topics(): readonly string[] {
+    return this.#subscription.topics
+  }
+
+  /** The coordinator is told at once. */
+  subscribe(topics: readonly string[]): void {
+    this.#subscription = { ...this.#subscription, topics }
+    this.#hurryMs = firstHurryMs
+    this.#alarm.ring()
   }
 
   /** Resolves early when the session stops. Rejects when the group refuses the member. */
@@ -94,6 +105,7 @@ export class ShareMember {
       for (let delayMs = firstDelayMs; ; delayMs = await this.#heartbeat()) {
         await this.#alarm.sleep(delayMs)
         if (this.#isLeaving) return
+        this.#alarm.reset()
       }
     } catch (error) {
       this.#failure = error

@@ -4,7 +4,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Connection } from '../../client/connection.ts'
 import { usageError } from '../../faults.ts'
 
-export type ResourceKind = 'topic' | 'broker'
+export type ResourceKind = 'topic' | 'broker' | 'group'
 
 /** A resource with configs. The broker `default` stands for the defaults of all brokers. */
 export interface Resource {
@@ -24,7 +24,7 @@ export interface ConfigEntry {
 }
 
 /** Kafka's codes for resource types in config requests. */
-const resourceTypes = { topic: 2, broker: 4 } as const
+const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
 
 /** Kafka's codes for the source of a value (KIP-226), in words. */
 const sources = {
@@ -33,7 +33,8 @@ const sources = {
   3: 'all brokers',
   4: 'properties file',
   5: 'default',
-  6: 'broker logger'
+  6: 'broker logger',
+  8: 'group'
 } as const
 type ConfigSource = (typeof sources)[keyof typeof sources] | 'unknown'
 
@@ -51,21 +52,21 @@ export const resourceText = ({ kind, name }: Resource): string => `${kind} ${nam
 
 /** The broker to ask: a broker itself for its own configs, any for others. Throws when the name is invalid. */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
-  if (kind === 'topic' || name === 'default') return cluster.any()
+  if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw usageError(`broker ${name}: expected the id of a broker, or "default"`)
   return cluster.broker(Number(name))
 }
 
-/** The configs of resources, all or those in `keys`, by `resourceText`. Topics share one request. */
+/** The configs of resources, all or those in `keys`, by `resourceText`. Topics and groups share one request. */
 export async function configsOf(
   cluster: Cluster,
   resources: readonly Resource[],
   keys: readonly string[] | null = null
 ): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
   const found = new Map<string, readonly ConfigEntry[]>()
-  const topics = resources.filter(({ kind }) => kind === 'topic')
+  const shared = resources.filter(({ kind }) => kind !== 'broker')
   const requests = [
-    ...(topics.length > 0 ? [topics] : []),
+    ...(shared.length > 0 ? [shared] : []),
     ...resources.filter((it) => it.kind === 'broker').map((it) => [it])
   ]
   for (const wanted of requests) {

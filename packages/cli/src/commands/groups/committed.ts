@@ -4,7 +4,7 @@ import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
 import { answerText, checked } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
-import { type TopicPartition, byTopic, partitionText } from '../../client/partitions.ts'
+import { type TopicPartition, byPlace, byTopic, partitionText } from '../../client/partitions.ts'
 import { CommandError } from '../../faults.ts'
 
 /** The newest versions with topic names; later ones have ids. */
@@ -52,7 +52,7 @@ function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
       }))
     )
     .filter(({ offset }) => offset >= 0)
-    .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    .toSorted(byPlace)
 }
 
 /** The committed offsets of those partitions that have one, and the first error. Offsets in open transactions are an error. */

@@ -1,11 +1,13 @@
-import { partitionText } from '../../client/partitions.ts'
+import { byPlace, partitionText } from '../../client/partitions.ts'
 import type { Session } from '../../session.ts'
-import { count, list, table } from '../../format/table.ts'
+import { table } from '../../format/table.ts'
 import { duration } from '../../format/units.ts'
 import type { Report } from '../../report.ts'
 import { committedOffsets } from './committed.ts'
-import { type PartitionLag, lagOf } from './lag.ts'
-import { type GroupMember, type GroupState, groupState } from './state.ts'
+import { describeShareGroup } from './describe-share.ts'
+import { type PartitionLag, lagOf, totalLag } from './lag.ts'
+import { groupText } from './group-text.ts'
+import { type GroupMember, groupState } from './state.ts'
 
 /** A partition with a committed offset or an assigned member. */
 interface DescribedPartition extends Omit<PartitionLag, 'committedOffset'> {
@@ -14,24 +16,22 @@ interface DescribedPartition extends Omit<PartitionLag, 'committedOffset'> {
   readonly member: string | null
 }
 
-type DescribedGroup = GroupState & {
-  readonly partitions: readonly DescribedPartition[]
-  readonly totalLag: number
-}
-
 /** `gregor groups describe GROUP...`. */
 export async function describeGroups(session: Session, ids: readonly string[]): Promise<Report> {
-  const groups: DescribedGroup[] = []
+  const groups: Report[] = []
   for (const id of new Set(ids)) groups.push(await describeGroup(session, id))
-  return { json: { groups }, text: groups.map(groupText).join('\n\n') }
+  return { json: { groups: groups.map(({ json }) => json) }, text: groups.map(({ text }) => text).join('\n\n') }
 }
 
-async function describeGroup({ cluster, clock, pause }: Session, id: string): Promise<DescribedGroup> {
+async function describeGroup(session: Session, id: string): Promise<Report> {
+  const { cluster, clock, pause } = session
   const coordinator = await cluster.coordinator(id, pause)
   const state = await groupState(coordinator, id)
+  if (state.type === 'share') return describeShareGroup(session, coordinator, state)
   const lags = await lagOf(cluster, clock, await committedOffsets(coordinator, id))
   const partitions = withMembers(lags, state.members)
-  return { ...state, partitions, totalLag: lags.reduce((sum, { lag }) => sum + (lag ?? 0), 0) }
+  const group = { ...state, partitions, totalLag: totalLag(lags) }
+  return { json: group, text: groupText(group, partitionsTable(partitions)) }
 }
 
 const withoutOffset = { committedOffset: null, endOffset: null, stableOffset: null, lag: null, lagSeconds: null }
@@ -47,31 +47,7 @@ export function withMembers(lags: readonly PartitionLag[], members: readonly Gro
         const name = partitionText({ topic, partition })
         described.set(name, { topic, partition, ...withoutOffset, ...described.get(name), member: id })
       }
-  return [...described.values()].toSorted((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
-  )
-}
-
-function groupText(group: DescribedGroup): string {
-  const { id, state, type, protocol, members, partitions, totalLag } = group
-  const parts = [
-    `${id}: ${state}, ${type}${protocol === '' ? '' : `, ${protocol}`}, ${count(members.length, 'member')}, lag ${totalLag}`
-  ]
-  if (members.length > 0) parts.push(membersTable(members))
-  if (partitions.length > 0) parts.push(partitionsTable(partitions))
-  return parts.join('\n\n')
-}
-
-function membersTable(members: readonly GroupMember[]): string {
-  return table(
-    ['member', 'client', 'host', 'has'],
-    members.map(({ id, clientId, host, assignment }) => [
-      id,
-      clientId,
-      host,
-      assignment.map(({ topic, partitions }) => `${topic}:${list(partitions)}`).join(' ')
-    ])
-  )
+  return [...described.values()].toSorted(byPlace)
 }
 
 /** While a transaction is open, the last stable offset counts as the end. */

@@ -66,6 +66,10 @@ export function lagInRecords({ topic, partition, offset }: CommittedOffset, ends
   return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
 }
 
+/** The sum of the lags that are known. */
+export const totalLag = (partitions: readonly Pick<PartitionLag, 'lag'>[]): number =>
+  partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0)
+
 export const isBehind = ({ lag }: PartitionLag): boolean => lag !== null && lag > 0
 
 export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`

@@ -5,6 +5,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
+import { lagsOfGroups } from './group-lags.ts'
 
 export interface ListedGroup {
   readonly id: string
@@ -17,19 +18,24 @@ export interface ListedGroup {
 
 /** `gregor groups list`. Fails when a coordinator does not answer, and names it. */
 export async function listGroups({ cluster, remark }: Session): Promise<Report> {
-  const { groups, missing } = await allGroups(cluster)
+  const { groups: listed, missing } = await allGroups(cluster)
+  const lags = await lagsOfGroups(cluster, listed)
+  const groups = listed.map((group) => ({ ...group, lag: lags.get(group.id) ?? null }))
   for (const message of missing) remark(`groups are missing: ${message}`)
-  const rows = groups.map(({ id, state, type, protocolType, coordinator }) => [
+  const rows = groups.map(({ id, state, type, protocolType, coordinator, lag }) => [
     id,
     state,
     type,
     protocolType,
-    `broker ${coordinator}`
+    `broker ${coordinator}`,
+    lag
   ])
   return {
     json: { groups, missing },
     text:
-      groups.length === 0 ? 'There are no groups.' : table(['group', 'state', 'type', 'protocol', 'coordinator'], rows),
+      groups.length === 0
+        ? 'There are no groups.'
+        : table(['group', 'state', 'type', 'protocol', 'coordinator', 'lag'], rows),
     healthy: missing.length === 0
   }
 }

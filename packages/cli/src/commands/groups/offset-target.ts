@@ -1,10 +1,13 @@
 import { ErrorCode } from '@gregor/protocol'
+import type { Connection } from '../../client/connection.ts'
 import { listOffsets, logPlace } from '../../client/offsets.ts'
 import { type TopicPartition, partitionText } from '../../client/partitions.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
 import { found } from '../consume/start.ts'
 import { type CommittedOffset, committedOffsets, offsetsByPartition } from './committed.ts'
+import { shareOffsets, startsIn } from './share-offsets.ts'
+import { findShareGroup } from './state.ts'
 
 /** Where a group is to go on. */
 export type OffsetTarget =
@@ -68,7 +71,7 @@ async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest):
     case 'shift':
       return within(committed, partitions).map((at) => ({ ...at, offset: at.offset + target.by }))
     case 'group': {
-      const all = await committedOffsets(await cluster.coordinator(target.group, pause), target.group)
+      const all = await offsetsOf(await cluster.coordinator(target.group, pause), target.group)
       const offsets = within(all, request.partitions ?? all)
       if (offsets.length > 0) return offsets
       throw new CommandError(
@@ -79,6 +82,11 @@ async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest):
     case 'offsets':
       return within(target.offsets, request.partitions ?? target.offsets)
   }
+}
+
+async function offsetsOf(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
+  const isShare = (await findShareGroup(coordinator, group)) !== undefined
+  return isShare ? startsIn(await shareOffsets(coordinator, group)) : committedOffsets(coordinator, group)
 }
 
 function within(offsets: readonly CommittedOffset[], partitions: readonly TopicPartition[]): CommittedOffset[] {

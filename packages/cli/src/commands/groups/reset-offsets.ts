@@ -8,6 +8,8 @@ import type { Session } from '../../session.ts'
 import { parseTime } from '../time.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
 import { type OffsetTarget, offsetChanges } from './offset-target.ts'
+import { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
+import { findShareGroup } from './state.ts'
 
 export interface ResetOptions {
   readonly topic?: readonly string[]
@@ -18,6 +20,7 @@ export interface ResetOptions {
   readonly toDatetime?: string
   readonly shiftBy?: number
   readonly fromGroup?: string
+  readonly share?: true
   readonly execute?: true
 }
 
@@ -28,7 +31,10 @@ export async function resetOffsets(session: Session, group: string, options: Res
     throw usageError('name the partitions with --topic or --all-topics')
   const { cluster, pause } = session
   const coordinator = await cluster.coordinator(group, pause)
-  const committed = await committedOffsets(coordinator, group)
+  const isShare = options.share === true || (await findShareGroup(coordinator, group)) !== undefined
+  const committed = isShare
+    ? startsIn(await shareOffsets(coordinator, group))
+    : await committedOffsets(coordinator, group)
   const partitions = options.topic && (await namedPartitions(cluster, options.topic))
   const planned = await offsetChanges(session, { target, committed, partitions })
   if (planned.length === 0) {
@@ -38,14 +44,15 @@ export async function resetOffsets(session: Session, group: string, options: Res
   const changes = planned.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
   const executed = options.execute === true
   const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-  if (executed) await commitOffsets(coordinator, group, offsets)
+  if (executed) await (isShare ? alterShareOffsets : commitOffsets)(coordinator, group, offsets)
   const rows = changes.map(({ topic, partition, from, to }) => [topic, partition, from, to])
   const note = executed
     ? `Group ${group} will continue from there.`
     : 'Nothing was changed: add --execute to commit the offsets.'
+  const warning = isShare ? '\nA share group delivers all records from there on, even those that were done.' : ''
   return {
     json: { group, executed, partitions: changes },
-    text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}`
+    text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}`
   }
 }
 

@@ -3,8 +3,12 @@ import {
   ConsumerProtocolAssignmentVersions,
   decodeConsumerProtocolAssignment
 } from '@gregor/protocol/messages/consumer-protocol-assignment'
-import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
+import {
+  ConsumerGroupDescribeApi,
+  type ConsumerGroupDescribeResponse
+} from '@gregor/protocol/messages/consumer-group-describe'
 import { DescribeGroupsApi, type DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
+import { ShareGroupDescribeApi, type ShareGroupDescribeResponse } from '@gregor/protocol/messages/share-group-describe'
 import { checked } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
 import { CommandError } from '../../faults.ts'
@@ -21,7 +25,7 @@ export interface GroupState {
   readonly id: string
   /** Kafka's name of the state: Empty, Stable, PreparingRebalance … */
   readonly state: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: 'classic' | 'consumer' | 'share'
   /** The assignor that the group uses. */
   readonly protocol: string
   readonly members: readonly GroupMember[]
@@ -29,12 +33,20 @@ export interface GroupState {
 
 /** The state of a group from its coordinator; throws a CommandError when the group does not exist. */
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
-  const group = await findGroup(coordinator, id)
-  if (group === undefined) throw new CommandError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
+  const group = await findAnyGroup(coordinator, id)
+  if (group === undefined) throw unknownGroup(id)
   return group
 }
 
-/** Undefined when the group does not exist. */
+export const unknownGroup = (id: string): CommandError =>
+  new CommandError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
+
+/** A group of any type; undefined when it does not exist. */
+export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  return (await findGroup(coordinator, id)) ?? findShareGroup(coordinator, id)
+}
+
+/** Undefined when there is no consumer group of that name. */
 export async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const served = coordinator.served.has(ConsumerGroupDescribeApi.key)
   return (await classicGroup(coordinator, id)) ?? (served ? consumerGroup(coordinator, id) : undefined)
@@ -81,19 +93,36 @@ async function consumerGroup(coordinator: Connection, id: string): Promise<Group
     groupIds: [id],
     includeAuthorizedOperations: false
   })
-  const group = groups[0]
+  return stateOf(id, 'consumer', groups[0])
+}
+
+/** Undefined when there is no share group of that name. */
+export async function findShareGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  if (!coordinator.served.has(ShareGroupDescribeApi.key)) return undefined
+  const { groups } = await coordinator.request(ShareGroupDescribeApi, {
+    groupIds: [id],
+    includeAuthorizedOperations: false
+  })
+  // The cluster has turned share groups off.
+  if (groups[0]?.errorCode === ErrorCode.UNSUPPORTED_VERSION) return undefined
+  return stateOf(id, 'share', groups[0])
+}
+
+type Described = ConsumerGroupDescribeResponse['groups'][number] | ShareGroupDescribeResponse['groups'][number]
+
+function stateOf(id: string, type: GroupState['type'], group: Described | undefined): GroupState | undefined {
   if (group === undefined || group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined
   checked(group.errorCode, `group ${id}`, group.errorMessage)
   return {
     id,
     state: group.groupState,
-    type: 'consumer',
+    type,
     protocol: group.assignorName,
     members: group.members.map((member) => ({
       id: member.memberId,
       clientId: member.clientId,
       host: member.clientHost,
-      instanceId: member.instanceId,
+      instanceId: 'instanceId' in member ? member.instanceId : null,
       assignment: member.assignment.topicPartitions.map(({ topicName, partitions }) => ({
         topic: topicName,
         partitions
