@@ -25,6 +25,7 @@ import { brokerRequestServer, type ServeBrokerRequest } from './requests/broker-
 import type { BrokerPorts } from './ports.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { registerQuotaGauges } from './quotas/quota-gauges.ts'
+import { shareStateApis } from './share-state/state-handlers.ts'
 import { UnreachableBrokers } from './metadata/unreachable-brokers.ts'
 
 export interface BrokerOptions {
@@ -184,7 +185,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
       scramUsers: users,
       saslOf: (listener) => logins.get(listener)
     }),
-    serveBrokerRequest: brokerRequestServer(registry),
+    serveBrokerRequest: brokerRequestServer(registry, shareStateApis(options.ports.shareCoordinator)),
     peerLost: (broker, alive) => unreachableBrokers.connectionLost(broker, alive),
     get addresses() {
       return listeners.map(({ address, listener }) => ({ ...address, port: listener.port }))

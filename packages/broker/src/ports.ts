@@ -182,6 +182,8 @@ export interface BrokerPorts {
   readonly transactions: TransactionPort
   /** The share coordinators of all brokers. */
   readonly shareStates: ShareStates
+  /** The one of this broker, which other brokers ask. */
+  readonly shareCoordinator: ShareStates
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
   readonly checkSchemas: CheckSchemas

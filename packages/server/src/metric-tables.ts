@@ -1,6 +1,6 @@
 import { brokerMetrics } from '@gregor/broker'
 import { controllerMetrics } from '@gregor/controller'
-import { groupCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
+import { groupCoordinatorMetrics, shareCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
 import { httpMetrics } from '@gregor/http/metrics'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
@@ -18,6 +18,7 @@ export const metricTables = [
   processMetrics,
   replicationMetrics,
   rpcMetrics,
+  shareCoordinatorMetrics,
   tlsMetrics,
   transactionCoordinatorMetrics
 ] as const

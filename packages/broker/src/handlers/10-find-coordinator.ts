@@ -1,5 +1,7 @@
 import { NO_BROKER } from '@gregor/base'
-import { internalTopics } from '@gregor/metadata'
+import type { BrokerConfig } from '@gregor/config'
+import { isShareKeyName } from '@gregor/coordinator'
+import { finalizedLevel, internalTopics, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
   FindCoordinatorApi,
@@ -13,6 +15,7 @@ import { endpointOf } from '../metadata/endpoints.ts'
 import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { RequestContext } from '../requests/request-context.ts'
+import { stateTopicProblem } from '../share-state/state-topic.ts'
 import type { UnreachableBrokers } from '../metadata/unreachable-brokers.ts'
 import { ensureInternalTopic, type TopicCreator } from '../metadata/topic-creator.ts'
 
@@ -21,6 +24,7 @@ interface Ports {
   readonly unreachableBrokers: UnreachableBrokers
   readonly startingBrokers: StartingBrokers
   readonly topicCreator: TopicCreator
+  readonly config: BrokerConfig
 }
 
 /** Types of coordinators. */
@@ -42,8 +46,8 @@ export const SHARE_VERSION = 6
  * - When the connection to the coordinator's broker has broken and the controller has not decided whether that broker is alive,
  *   the response waits for up to 600 ms and then is COORDINATOR_NOT_AVAILABLE. While brokers start, the response waits for up
  *   to five seconds for those that are expected to lead.
- * - Share groups are not implemented: the error is UNSUPPORTED_VERSION with a message, because clients would retry others for
- *   ever.
+ * - The coordinator of a share partition, `group:topicId:partition`, is the leader of its partition of __share_group_state.
+ *   Clients do not need it: a share group has the coordinator of any other group.
  *
  * Version notes:
  * - v1: key types, error messages; v4: several keys at once; v6: share groups (KIP-932)
@@ -66,7 +70,8 @@ export const findCoordinatorHandler = serve(FindCoordinatorApi, (ports: Ports) =
 }))
 
 /** The topic that holds the state of a key; undefined for unsupported types of coordinators. */
-function topicOf(keyType: number): string | undefined {
+function topicOf(keyType: number, version: number): string | undefined {
+  if (keyType === KeyType.share && version >= SHARE_VERSION) return internalTopics.shareGroupState
   if (keyType === KeyType.group) return internalTopics.consumerOffsets
   return keyType === KeyType.transaction ? internalTopics.transactionState : undefined
 }
@@ -76,8 +81,13 @@ async function findAll(
   { keys, keyType }: { readonly keys: readonly string[]; readonly keyType: FindCoordinatorRequest['keyType'] },
   context: RequestContext
 ): Promise<Coordinator[]> {
-  const topic = topicOf(keyType)
-  if (topic === undefined) return keys.map((key) => refused(key, keyType, context.apiVersion))
+  const topic = topicOf(keyType, context.apiVersion)
+  if (topic === undefined) {
+    return keys.map((key) => failed(key, ErrorCode.INVALID_REQUEST, `Unknown coordinator type ${keyType}`))
+  }
+  if (keyType === KeyType.share && finalizedLevel(ports.metadata.image, shareVersion) === 0) {
+    return keys.map((key) => failed(key, ErrorCode.UNSUPPORTED_VERSION, shareGroupsAreOff))
+  }
   await ensureInternalTopic(ports, topic, context)
   const { image } = ports.metadata
   const partitions = image.topicByName(topic)?.partitions ?? []
@@ -89,11 +99,16 @@ async function findAll(
 }
 
 function findOne(
-  { metadata, unreachableBrokers }: Ports,
+  { metadata, unreachableBrokers, config }: Ports,
   { topic, key }: { readonly topic: string; readonly key: string },
   listener: string
 ): Coordinator {
   const { image } = metadata
+  if (topic === internalTopics.shareGroupState) {
+    if (!isShareKeyName(key)) return failed(key, ErrorCode.INVALID_REQUEST, 'The key must be group:topicId:partition')
+    const problem = stateTopicProblem(image, config.values)
+    if (problem !== undefined) return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, problem)
+  }
   const leader = coordinatorPartition(image, { topic, key })?.leader
   if (leader === undefined) return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, `${topic} cannot be created yet`)
   const endpoint = unreachableBrokers.has(leader) ? undefined : endpointOf(image, leader, listener)
@@ -102,12 +117,6 @@ function findOne(
   }
   const { nodeId, host, port } = endpoint
   return { key, nodeId, host, port, errorCode: ErrorCode.NONE, errorMessage: null }
-}
-
-function refused(key: string, keyType: number, version: number): Coordinator {
-  return keyType === KeyType.share && version >= SHARE_VERSION
-    ? failed(key, ErrorCode.UNSUPPORTED_VERSION, 'Share groups are not supported')
-    : failed(key, ErrorCode.INVALID_REQUEST, `Unknown coordinator type ${keyType}`)
 }
 
 function failed(key: string, errorCode: number, errorMessage: string): Coordinator {

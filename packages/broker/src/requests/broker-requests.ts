@@ -1,5 +1,5 @@
 import { ErrorCode, ProtocolError, Reader, Writer } from '@gregor/protocol'
-import type { ApiRegistry } from './api-registry.ts'
+import type { ApiRegistry, ServedApi } from './api-registry.ts'
 import { brokerConnection, type RequestContext } from './request-context.ts'
 
 /** A request that one broker sends to another, in Kafka's format, without headers. */
@@ -12,11 +12,16 @@ export interface BrokerRequest {
 /** Serves requests of other brokers with the handlers for clients. Resolves with the body of the response. */
 export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
+/** An API that is served to other brokers. */
+export type BrokerApi = Pick<ServedApi, 'api' | 'handler'>
+
 /** Rejects with a ProtocolError for an unsupported request, and with any error of a handler. */
-export function brokerRequestServer(registry: ApiRegistry): ServeBrokerRequest {
+export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly BrokerApi[] = []): ServeBrokerRequest {
+  const shared = [...registry].filter(({ betweenBrokers }) => betweenBrokers)
+  const apis = new Map([...shared, ...brokersOnly].map((served) => [served.api.key, served]))
   return async ({ apiKey, apiVersion, body }) => {
-    const served = registry.get(apiKey)
-    if (served?.betweenBrokers !== true) {
+    const served = apis.get(apiKey)
+    if (served === undefined) {
       throw new ProtocolError(ErrorCode.INVALID_REQUEST, `API key ${apiKey} is not served between brokers`)
     }
     const { api, handler } = served

@@ -31,7 +31,7 @@ import { createTopicCreator, type TopicCreator } from '../metadata/topic-creator
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { AdminForwarder, BrokerPort, MetadataSource } from '../ports.ts'
 import { brokerConnection } from '../requests/request-context.ts'
-import { type StateApi, stateRequest } from './state-requests.ts'
+import { perRequest, type Question, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
 /** A call is not sent again after this time. */
@@ -59,10 +59,7 @@ interface Ports {
   readonly logger: Logger
 }
 
-interface Call {
-  readonly api: StateApi<object, StateOutcome>
-  readonly key: SharePartitionKey
-  readonly fields: object
+interface Call extends Question {
   readonly giveUpAtMs: number
   resolve(answer: StateOutcome): void
 }
@@ -154,10 +151,7 @@ export class ShareStateClient implements ShareStates {
     this.#due = []
     for (const [broker, calls] of groupBy(due, (call) => this.#coordinatorOf(call))) {
       if (broker === NO_BROKER) this.#awaitCoordinator(calls)
-      else {
-        const requests = groupBy(calls, ({ api, key }) => `${api.key} ${key.groupId}`)
-        for (const ofRequest of requests.values()) void this.#send(broker, ofRequest)
-      }
+      else for (const ofRequest of perRequest(calls)) void this.#send(broker, ofRequest)
     }
   }
 

@@ -1,6 +1,9 @@
 import { groupBy } from '@gregor/base'
-import type { SharePartitionKey, StateOutcome } from '@gregor/coordinator'
+import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
+
+/** A message takes no further state once it has so many batches, 10 MB. Messages between brokers have a limit. */
+export const MESSAGE_BATCHES_MAX = 500_000
 
 /** What the requests 83 to 87 have in common: one group, and something for each partition. */
 export interface StateRequest<Fields> {
@@ -24,9 +27,25 @@ export type StateApi<Fields, Answer extends StateOutcome> = Api<
   never
 >
 
-interface Question {
+/** What is asked about one share partition. */
+export interface Question {
+  readonly api: StateApi<object, StateOutcome>
   readonly key: SharePartitionKey
   readonly fields: object
+}
+
+/** Divides questions into those that can share a request. */
+export function* perRequest<Asked extends Question>(questions: readonly Asked[]): Generator<readonly Asked[]> {
+  for (const alike of groupBy(questions, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
+    let [from, batchCount] = [0, 0]
+    for (const [index, { fields }] of alike.entries()) {
+      if ('stateBatches' in fields) batchCount += (fields as StateChange).stateBatches.length
+      if (batchCount < MESSAGE_BATCHES_MAX && index < alike.length - 1) continue
+      yield alike.slice(from, index + 1)
+      from = index + 1
+      batchCount = 0
+    }
+  }
 }
 
 /** The request for questions about one group, and the questions in the order in which they are answered. */

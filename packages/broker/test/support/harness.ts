@@ -1,7 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { BrokerId, LoggerTree, noMetrics, type Clock, type Scheduler } from '@gregor/base'
 import { parseBrokerConfig, type SaslSettings } from '@gregor/config'
-import { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
+import { GroupCoordinator, ShareCoordinator, TransactionCoordinator } from '@gregor/coordinator'
 import { decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import type { ListenerTls } from '@gregor/tls'
@@ -24,6 +24,7 @@ import { UnreachableBrokers } from '../../src/metadata/unreachable-brokers.ts'
 import type { ClientConnection } from '../../src/requests/request-context.ts'
 import { brokerRequestServer } from '../../src/requests/broker-requests.ts'
 import { ShareStateClient } from '../../src/share-state/share-state-client.ts'
+import { shareStateApis } from '../../src/share-state/state-handlers.ts'
 import { FakeBrokers } from './fake-brokers.ts'
 import { FakeCluster, type FakeBroker } from './fake-cluster.ts'
 import { FakeController } from './fake-controller.ts'
@@ -93,7 +94,19 @@ export class Harness {
       logger: this.logger,
       metrics: noMetrics
     })
-    this.brokers = new FakeBrokers(() => brokerRequestServer(this.registry))
+    this.brokers = new FakeBrokers(() =>
+      brokerRequestServer(this.registry, shareStateApis(this.ports.shareCoordinator))
+    )
+    const shareCoordinator = new ShareCoordinator({
+      settings: this.config.values,
+      log: new MemoryCoordinatorLog(),
+      partitionCount: () => this.cluster.image.topicByName('__share_group_state')?.partitions.length ?? 0,
+      partitionExists: ({ topicId, partition }) => this.cluster.image.partition(topicId, partition) !== undefined,
+      clock: time,
+      scheduler: time,
+      logger: this.logger,
+      metrics: noMetrics
+    })
     this.transactions = new TransactionCoordinator({
       settings: this.config.values,
       log: new MemoryCoordinatorLog(),
@@ -113,6 +126,7 @@ export class Harness {
         if (after.topic === '__transaction_state') {
           this.transactions.onLeadership(after.partition, after.leader === 1, 1)
         }
+        if (after.topic === '__share_group_state') shareCoordinator.onLeadership(after.partition, after.leader === 1, 1)
         if (after.topic === '__consumer_offsets') this.groups.onLeadership(after.partition, after.leader === 1, 1)
       }
     })
@@ -127,6 +141,7 @@ export class Harness {
       replicas: this.replicas,
       groups: this.groups,
       transactions: this.transactions,
+      shareCoordinator,
       shareStates: new ShareStateClient({
         metadata: this.cluster,
         brokers: this.brokers,

@@ -1,7 +1,7 @@
-import type { CoordinatorLog } from '@gregor/coordinator'
+import type { PrunableLog } from '@gregor/coordinator'
 
-/** __consumer_offsets in memory, always committed at once. */
-export class MemoryCoordinatorLog implements CoordinatorLog {
+/** An internal topic in memory, always committed at once, and never pruned. */
+export class MemoryCoordinatorLog implements PrunableLog {
   private readonly partitions = new Map<number, Buffer[]>()
   private readonly counts = new Map<number, number>()
 
@@ -12,6 +12,9 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     this.counts.set(partition, baseOffset + records.readInt32BE(57))
     setImmediate(() => done(0, baseOffset))
   }
+
+  highWatermark = (): Promise<undefined> => Promise.resolve(undefined)
+  deleteBelow = (): Promise<void> => Promise.resolve()
 
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void> {
     for (const records of this.partitions.get(partition) ?? []) onRecords(records)

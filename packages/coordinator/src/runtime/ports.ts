@@ -23,10 +23,18 @@ export interface CoordinatorLog {
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void>
 }
 
+/** A log whose coordinator removes the obsolete records itself. Neither method rejects. */
+export interface PrunableLog extends CoordinatorLog {
+  /** Undefined if this broker does not lead the partition. */
+  highWatermark(partition: number): Promise<number | undefined>
+  /** Removes the records below an offset, if this broker leads the partition. */
+  deleteBelow(partition: number, offset: number): Promise<void>
+}
+
 /** Gets the events of cores, and what the runtime does, for logs and metrics. */
 export interface RuntimeObserver<Event> {
   event(event: Event, partition: number): void
   loaded(load: { readonly partition: number; readonly durationMs: number; readonly recordCount: number }): void
-  appended(batch: { readonly recordCount: number; readonly sizeBytes: number }): void
+  appended(batch: { readonly partition: number; readonly recordCount: number; readonly sizeBytes: number }): void
   appendFailed(failure: { readonly partition: number; readonly errorCode: number }): void
 }

@@ -259,7 +259,11 @@ export class CoordinatorShard<Record, Input, Event> {
     if (outcome !== 'committed') observer.appendFailed({ partition, errorCode })
     switch (outcome) {
       case 'committed':
-        observer.appended({ recordCount: batch.reduce((sum, { records }) => sum + records.length, 0), sizeBytes })
+        observer.appended({
+          partition,
+          recordCount: batch.reduce((sum, { records }) => sum + records.length, 0),
+          sizeBytes
+        })
         this.core.undoLog.commit(batch.at(-1)!.end)
         this.complete(batch, errorCode)
         break

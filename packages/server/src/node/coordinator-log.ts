@@ -1,20 +1,17 @@
-import { Offset, PartitionIndex } from '@gregor/base'
-import type { CoordinatorLog } from '@gregor/coordinator'
+import { NO_EPOCH, Offset, PartitionIndex } from '@gregor/base'
+import type { PrunableLog } from '@gregor/coordinator'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import type { Replicas } from '@gregor/replication'
+import { OffsetSpec, type Replicas } from '@gregor/replication'
 
-/**
- * An internal topic (`__consumer_offsets`, `__transaction_state`) as the log of a coordinator. Appends wait for all in-sync
- * replicas.
- */
+/** An internal topic, such as `__consumer_offsets`, as the log of a coordinator. Appends wait for all in-sync replicas. */
 export function coordinatorLog(options: {
   readonly topic: string
   readonly image: MetadataImage
   readonly replicas: Replicas
-  /** The timeout of an append: `offsets.commit.timeout.ms` or `request.timeout.ms`. */
+  /** The timeout of an append. */
   readonly timeoutMs: number
-}): CoordinatorLog {
+}): PrunableLog {
   const { topic, image, replicas, timeoutMs } = options
   const topicId = () => image.topicByName(topic)?.id
   return {
@@ -33,6 +30,24 @@ export function coordinatorLog(options: {
       const id = topicId()
       if (id === undefined) throw new Error(`${topic} does not exist`)
       await replicas.scan(id, PartitionIndex(partition), onRecords)
+    },
+    async highWatermark(partition) {
+      const id = topicId()
+      if (id === undefined) return undefined
+      const entry = {
+        topicId: id,
+        partition: PartitionIndex(partition),
+        currentLeaderEpoch: NO_EPOCH,
+        timestamp: OffsetSpec.latest
+      }
+      const { errorCode, offset } = await replicas.listOffset(entry, { readCommitted: false })
+      return errorCode === ErrorCode.NONE ? offset : undefined
+    },
+    async deleteBelow(partition, offset) {
+      const id = topicId()
+      // The followers take over the new start in their own time.
+      if (id !== undefined)
+        await replicas.deleteRecords({ topicId: id, partition: PartitionIndex(partition), offset }, { timeoutMs: 0 })
     }
   }
 }

@@ -20,7 +20,7 @@ import {
   ShareStateClient
 } from '@gregor/broker'
 import { type ControllerNode, createControllerNode } from '@gregor/controller'
-import { GroupCoordinator, TransactionCoordinator } from '@gregor/coordinator'
+import { GroupCoordinator, ShareCoordinator, type ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import { isDiskFailure, type LogManager, openLogManager } from '@gregor/log'
 import { internalTopics, type MetadataDelta, type MetadataRecord, supportedFeatures } from '@gregor/metadata'
 import { ReplicaManager } from '@gregor/replication'
@@ -59,6 +59,7 @@ export interface RunningNode {
   readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
+  readonly shareStates: ShareStates
   readonly logs: LogManager
   /** What HTTP routes get of this node. The first call loads their code. */
   readonly http: LazyHttp['node']
@@ -189,6 +190,7 @@ class Node {
   #replicas: ReplicaManager | undefined
   #groups: GroupCoordinator | undefined
   #transactions: TransactionCoordinator | undefined
+  #shareCoordinator: ShareCoordinator | undefined
   #shareStates: ShareStateClient | undefined
   #brokerRequests: BrokerRequests | undefined
   #broker: KafkaBroker | undefined
@@ -244,12 +246,16 @@ class Node {
     return [...ofLogs, `new client connections are refused: ${shortageAdvice('EMFILE')}`]
   }
 
-  get parts(): Pick<RunningNode, 'controller' | 'replicas' | 'groups' | 'transactions' | 'http' | 'serveHttp'> {
+  get parts(): Pick<
+    RunningNode,
+    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'http' | 'serveHttp'
+  > {
     return {
       controller: this.#controller!,
       replicas: this.#replicas!,
       groups: this.#groups!,
       transactions: this.#transactions!,
+      shareStates: this.#shareStates!,
       http: this.#http.node,
       serveHttp: this.#http.serve
     }
@@ -295,6 +301,7 @@ class Node {
     this.#groups?.close()
     this.#transactions?.close()
     this.#shareStates?.close()
+    this.#shareCoordinator?.close()
     await this.#replicas?.shutdown()
     this.#brokerPeers?.close()
     logger.info({}, 'shutdown: leaving the quorum')
@@ -348,6 +355,18 @@ class Node {
       peers: brokerPeers,
       serve: () => (this.#serving ? this.#broker?.serveBrokerRequest : undefined)
     })
+    const shareCoordinator = new ShareCoordinator({
+      ...platformFor(platform, 'coordinator'),
+      settings: values,
+      log: coordinatorLog({
+        topic: internalTopics.shareGroupState,
+        image,
+        replicas,
+        timeoutMs: values['share.coordinator.write.timeout.ms']
+      }),
+      partitionCount: () => partitionCountOf(image, internalTopics.shareGroupState),
+      partitionExists: ({ topicId, partition }) => image.partition(topicId, partition) !== undefined
+    })
     const shareStates = new ShareStateClient({
       ...platformFor(platform, 'coordinator'),
       metadata: controller,
@@ -382,6 +401,7 @@ class Node {
     replicas.onLeadership(({ topic, partition, leading, leaderEpoch }) => {
       if (topic === internalTopics.consumerOffsets) groups.onLeadership(partition, leading, leaderEpoch)
       if (topic === internalTopics.transactionState) transactions.onLeadership(partition, leading, leaderEpoch)
+      if (topic === internalTopics.shareGroupState) shareCoordinator.onLeadership(partition, leading, leaderEpoch)
     })
     controller.onDelta((delta) => this.#applied(delta))
     controller.lifecycle.onBrokerEpoch((epoch) => this.#registered(epoch))
@@ -403,6 +423,7 @@ class Node {
         groups,
         transactions,
         shareStates,
+        shareCoordinator,
         brokers,
         checkSchemas: platform.schemaChecks?.(this.#http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
         logDirs: this.#logs
@@ -415,6 +436,7 @@ class Node {
     this.#groups = groups
     this.#transactions = transactions
     this.#shareStates = shareStates
+    this.#shareCoordinator = shareCoordinator
     this.#brokerRequests = brokers
     return controller
   }
@@ -514,6 +536,7 @@ class Node {
     if (delta.configs.some(({ type }) => type === ConfigResourceType.broker)) this.#configure()
     notifyGroups(this.#groups!, delta)
     this.#transactions!.onMetadata()
+    if (delta.removedTopics.length > 0) this.#shareCoordinator!.onTopicsDeleted()
     if (delta.clusterIdSet) {
       this.#noteIdentity({ clusterId: this.#controller!.image.clusterId }).catch(this.#onFailure)
     }

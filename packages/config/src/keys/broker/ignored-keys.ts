@@ -32,6 +32,9 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['share.coordinator.load.buffer.size', 'int', 5_242_880],
     ['share.coordinator.state.topic.compression.codec', 'int', 0]
   ]),
+  ...group('states at rest are written again when __share_group_state is pruned.', [
+    ['share.coordinator.cold.partition.snapshot.interval.ms', 'int', 300_000]
+  ]),
   ...group('coordinators write waiting records at once, without a delay.', [
     ['group.coordinator.append.linger.ms', 'int', -1],
     ['group.coordinator.cached.buffer.max.bytes', 'int', 1_048_588, { min: 524_288, dynamic: true }]

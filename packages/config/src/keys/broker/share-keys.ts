@@ -135,6 +135,11 @@ export const shareKeys = configKeys({
     min: 1,
     doc: 'The segment.bytes with which __share_group_state is created.'
   }),
+  'share.coordinator.state.topic.prune.interval.ms': intKey({
+    defaultValue: 300_000,
+    min: 1,
+    doc: 'How often obsolete records are removed from __share_group_state.'
+  }),
   'share.coordinator.snapshot.update.records.per.snapshot': intKey({
     defaultValue: 500,
     min: 0,

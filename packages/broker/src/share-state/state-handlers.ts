@@ -1,0 +1,62 @@
+import { LeaderEpoch, PartitionIndex, TopicId } from '@gregor/base'
+import { type SavedState, type SharePartitionKey, type ShareStates, withoutState } from '@gregor/coordinator'
+import { type Api, ErrorCode } from '@gregor/protocol'
+import { DeleteShareGroupStateApi } from '@gregor/protocol/messages/delete-share-group-state'
+import { InitializeShareGroupStateApi } from '@gregor/protocol/messages/initialize-share-group-state'
+import { ReadShareGroupStateApi } from '@gregor/protocol/messages/read-share-group-state'
+import { ReadShareGroupStateSummaryApi } from '@gregor/protocol/messages/read-share-group-state-summary'
+import { WriteShareGroupStateApi } from '@gregor/protocol/messages/write-share-group-state'
+import type { BrokerApi } from '../requests/broker-requests.ts'
+import { MESSAGE_BATCHES_MAX, type StateRequest, type StateResponse } from './state-requests.ts'
+
+/** The requests 83 to 87, which only brokers send. Clients are neither told of them nor served. */
+export function shareStateApis(coordinator: ShareStates): readonly BrokerApi[] {
+  return [
+    serve(InitializeShareGroupStateApi, (request) =>
+      askEach(request, (key, start) => coordinator.initialize(key, start))
+    ),
+    serve(ReadShareGroupStateApi, (request) =>
+      askEach(request, (key, { leaderEpoch }) => coordinator.read(key, LeaderEpoch(leaderEpoch)), whileRoom())
+    ),
+    serve(WriteShareGroupStateApi, (request) => askEach(request, (key, change) => coordinator.write(key, change))),
+    serve(DeleteShareGroupStateApi, (request) => askEach(request, (key) => coordinator.delete(key))),
+    serve(ReadShareGroupStateSummaryApi, (request) => askEach(request, (key) => coordinator.readSummary(key)))
+  ]
+}
+
+function serve<Request, ResponseInput>(
+  api: Api<Request, never, unknown, ResponseInput>,
+  handle: (request: Request) => Promise<NoInfer<ResponseInput>>
+): BrokerApi {
+  return { api, handler: { handle } }
+}
+
+async function askEach<Fields, Answer>(
+  { groupId, topics }: StateRequest<Fields>,
+  ask: (key: SharePartitionKey, fields: Fields) => Promise<Answer>,
+  fit: (answer: Answer) => Answer = (answer) => answer
+): Promise<StateResponse<Answer & { readonly partition: number }>> {
+  const results = topics.map(async ({ topicId, partitions }) => {
+    const answers = await Promise.all(
+      partitions.map((fields) =>
+        ask({ groupId, topicId: TopicId(topicId), partition: PartitionIndex(fields.partition) }, fields)
+      )
+    )
+    return {
+      topicId,
+      partitions: answers.map((answer, index) => ({ partition: partitions[index]!.partition, ...fit(answer) }))
+    }
+  })
+  return { results: await Promise.all(results) }
+}
+
+/** Lets states into a response until it is full. The sender asks again for the others. */
+function whileRoom(): (state: SavedState) => SavedState {
+  let room = MESSAGE_BATCHES_MAX
+  return (state) => {
+    if (room <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The response had no room for the state')
+    const taken = { ...state }
+    room -= taken.stateBatches.length
+    return taken
+  }
+}

@@ -1,0 +1,129 @@
+import type { Clock, LeaderEpoch, Logger, Metrics, Scheduler, Timer } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { RequestId } from './runtime/core.ts'
+import { partitionFor } from './runtime/partition-for.ts'
+import type { PrunableLog } from './runtime/ports.ts'
+import { CoordinatorRuntime } from './runtime/runtime.ts'
+import type { ShareCoreOptions, ShareInput } from './share/coordinator/context.ts'
+import { createShareObserver, measureShareStates, type ShareRuntime } from './share/coordinator/metrics.ts'
+import { shareStateCodec } from './share/coordinator/record-codec.ts'
+import { ShareCore } from './share/coordinator/share-core.ts'
+import { shareKeyName, withoutState } from './share/share-key.ts'
+import type {
+  SavedState,
+  SharePartitionKey,
+  ShareStates,
+  StateChange,
+  StateOutcome,
+  StateSummary
+} from './share/share-states.ts'
+
+interface ShareCoordinatorOptions extends ShareCoreOptions {
+  /** The partitions of __share_group_state that this broker leads. */
+  readonly log: PrunableLog
+  /** The number of partitions of __share_group_state; 0 while the topic does not exist. */
+  readonly partitionCount: () => number
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+  readonly metrics: Metrics
+}
+
+/**
+ * Keeps the states of the share partitions whose partition of __share_group_state this broker leads. For others it answers
+ * NOT_COORDINATOR. No method rejects.
+ */
+export class ShareCoordinator implements ShareStates {
+  readonly #options: ShareCoordinatorOptions
+  readonly #runtime: ShareRuntime
+  #pruning: Timer | undefined
+  #closed = false
+
+  constructor(options: ShareCoordinatorOptions) {
+    this.#options = options
+    this.#runtime = new CoordinatorRuntime({
+      ...options,
+      createCore: () => new ShareCore(options),
+      codec: shareStateCodec,
+      observer: createShareObserver(options)
+    })
+    measureShareStates(options.metrics, this.#runtime)
+  }
+
+  /** This broker became the leader of a partition of __share_group_state, or is no longer. */
+  onLeadership(partition: number, leading: boolean, epoch: number): void {
+    this.#runtime.onLeadership(partition, leading, epoch)
+    if (leading && this.#pruning === undefined) this.#pruneLater()
+  }
+
+  onTopicsDeleted(): void {
+    this.#runtime.broadcast(() => ({ type: 'topics-deleted' }))
+  }
+
+  /** Answers all waiting calls and accepts no more. */
+  close(): void {
+    this.#closed = true
+    this.#pruning?.cancel()
+    this.#runtime.close()
+  }
+
+  initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
+    const { stateEpoch, startOffset } = start
+    return this.#ask<StateOutcome>(key, (requestId) => ({
+      type: 'initialize',
+      requestId,
+      key,
+      stateEpoch,
+      startOffset
+    }))
+  }
+
+  read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState> {
+    return this.#ask<SavedState>(key, (requestId) => ({ type: 'read', requestId, key, leaderEpoch }))
+  }
+
+  write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome> {
+    return this.#ask<StateOutcome>(key, (requestId) => ({ type: 'write', requestId, key, change }))
+  }
+
+  readSummary(key: SharePartitionKey): Promise<StateSummary> {
+    return this.#ask<StateSummary>(key, (requestId) => ({ type: 'read-summary', requestId, key }))
+  }
+
+  delete(key: SharePartitionKey): Promise<StateOutcome> {
+    return this.#ask<StateOutcome>(key, (requestId) => ({ type: 'delete', requestId, key }))
+  }
+
+  #ask<Answer>(
+    key: SharePartitionKey,
+    input: (requestId: RequestId<Answer | (SavedState & StateSummary)>) => ShareInput
+  ): Promise<Answer | (SavedState & StateSummary)> {
+    const count = this.#options.partitionCount()
+    if (count === 0) return Promise.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    return this.#runtime.submit(partitionFor(shareKeyName(key), count), { input, failure: withoutState })
+  }
+
+  #pruneLater(): void {
+    if (this.#closed) return
+    const { scheduler, settings } = this.#options
+    this.#pruning = scheduler.after(
+      settings['share.coordinator.state.topic.prune.interval.ms'],
+      () => void this.#prune()
+    )
+  }
+
+  /** One partition after the other, so that their snapshots do not come all at once. */
+  async #prune(): Promise<void> {
+    const { log } = this.#options
+    for (const partition of Array.from(this.#runtime.activePartitions())) {
+      const highWatermark = await log.highWatermark(partition)
+      if (highWatermark === undefined) continue
+      const offset = await this.#runtime.submit<number | undefined>(partition, {
+        input: (requestId) => ({ type: 'prune', requestId, highWatermark }),
+        failure: () => undefined
+      })
+      if (offset !== undefined) await log.deleteBelow(partition, offset)
+    }
+    this.#pruneLater()
+  }
+}

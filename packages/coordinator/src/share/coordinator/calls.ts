@@ -1,0 +1,159 @@
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-value'
+import { coordinatorAppendError } from '../../runtime/append-outcome.ts'
+import type { RequestId } from '../../runtime/core.ts'
+import { shareKeyName, withoutState } from '../share-key.ts'
+import type { SavedState, SharePartitionKey, StateChange, StateOutcome } from '../share-states.ts'
+import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
+import { isValidBatch } from './ranges.ts'
+import type { ShareStateRecord } from './record-codec.ts'
+import {
+  isSnapshotDue,
+  nextSnapshotEpoch,
+  snapshotOf,
+  stateBatchesOf,
+  type StoredState,
+  withUpdate
+} from './stored-state.ts'
+
+type Refusal = ReturnType<typeof withoutState>
+
+const success: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
+const unknownPartition = withoutState(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic has no such partition')
+const neverMade = withoutState(ErrorCode.INVALID_REQUEST, 'The share group has no state for this partition')
+const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the share partition was made anew')
+const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
+const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
+
+/** Replaces the state, unless this is a retry: leaders may have moved on since the first attempt. */
+export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
+  const { requestId, key, stateEpoch, startOffset } = input
+  if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
+  const state = shard.states.get(shareKeyName(key))
+  if (state !== undefined && stateEpoch < state.origin.stateEpoch) return respond(requestId, newerState)
+  if (stateEpoch === state?.origin.stateEpoch) {
+    return [save(shard, { type: 'update', key, value: unchanged(state) }, requestId, success)]
+  }
+  const value = {
+    snapshotEpoch: state === undefined ? 0 : nextSnapshotEpoch(state.origin.snapshotEpoch),
+    stateEpoch,
+    leaderEpoch: -1,
+    startOffset,
+    deliveryCompleteCount: startOffset < 0 ? -1 : 0,
+    createTimestamp: now.wallMs,
+    writeTimestamp: now.wallMs,
+    stateBatches: []
+  }
+  return [save(shard, { type: 'snapshot', key, value }, requestId, success)]
+}
+
+/**
+ * Each read writes a record, also for a known leader epoch. When that is committed, so is all that the answer says, and
+ * this broker was still the coordinator.
+ */
+export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: InputOf<'read'>): ShareEffect[] {
+  const state = shard.states.get(shareKeyName(key))
+  if (state === undefined) return respond(requestId, whyMissing(shard, key))
+  if (leaderEpoch < state.leaderEpoch) return respond(requestId, newerLeader)
+  const saved: SavedState = {
+    ...success,
+    stateEpoch: state.origin.stateEpoch,
+    startOffset: state.startOffset,
+    // Made when they are sent: a response may not have room for them.
+    get stateBatches() {
+      return stateBatchesOf(state)
+    }
+  }
+  return [save(shard, { type: 'update', key, value: { ...unchanged(state), leaderEpoch } }, requestId, saved)]
+}
+
+export function write({ shard, now }: ShareContext, { requestId, key, change }: InputOf<'write'>): ShareEffect[] {
+  const name = shareKeyName(key)
+  const state = shard.states.get(name)
+  if (state === undefined) return respond(requestId, whyMissing(shard, key))
+  const refusal = checkChange(state, change)
+  if (refusal !== undefined) return respond(requestId, refusal)
+  const value = updateOf(state, change)
+  const update = save(shard, { type: 'update', key, value }, requestId, success)
+  const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
+  if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
+  const whenComplete = (errorCode: number): ShareEffect[] => {
+    if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
+    return []
+  }
+  const records = [snapshotOf(withUpdate(state, value), now.wallMs)]
+  return [update, { type: 'append', records, completion: { answers: [], whenComplete } }]
+}
+
+export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf<'read-summary'>): ShareEffect[] {
+  if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
+  const state = shard.states.committed(shareKeyName(key))
+  if (state === undefined) return respond(requestId, withoutState(ErrorCode.NONE))
+  const { origin, leaderEpoch, startOffset, deliveryCompleteCount } = state
+  return respond(requestId, {
+    ...success,
+    stateEpoch: origin.stateEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount
+  })
+}
+
+/** Also writes a tombstone for a state that is missing: the record that removed it may not be committed yet. */
+export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf<'delete'>): ShareEffect[] {
+  return [save(shard, { type: 'tombstone', key }, requestId, success)]
+}
+
+/** Reading or writing state that was never made must fail, and not begin at offset 0. */
+const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
+  shard.partitionExists(key) ? neverMade : unknownPartition
+
+/**
+ * A leader writes only to the state that it has read. A group that was deleted and made again counts its epochs from the
+ * start, so a higher or equal state epoch proves nothing.
+ */
+function checkChange(state: StoredState, change: StateChange): Refusal | undefined {
+  if (change.leaderEpoch < state.leaderEpoch) return newerLeader
+  if (change.stateEpoch !== state.origin.stateEpoch || state.leaderEpoch < 0) return newerState
+  return change.stateBatches.every(isValidBatch) ? undefined : invalidBatch
+}
+
+/** A late change moves nothing back. The count of done records belongs to its start offset, and only grows with it fixed. */
+function updateOf(state: StoredState, change: StateChange): ShareUpdateValue {
+  const startOffset = change.startOffset < 0 ? state.startOffset : change.startOffset
+  const ahead = startOffset - state.startOffset || change.deliveryCompleteCount - state.deliveryCompleteCount
+  return {
+    snapshotEpoch: state.origin.snapshotEpoch,
+    leaderEpoch: change.leaderEpoch,
+    startOffset: Math.max(startOffset, state.startOffset),
+    deliveryCompleteCount: (ahead > 0 ? change : state).deliveryCompleteCount,
+    stateBatches: change.stateBatches
+  }
+}
+
+function unchanged({ origin, leaderEpoch, startOffset, deliveryCompleteCount }: StoredState): ShareUpdateValue {
+  return { snapshotEpoch: origin.snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }
+}
+
+function respond<Answer>(request: RequestId<Answer>, response: NoInfer<Answer>): ShareEffect[] {
+  return [{ type: 'respond', request, response }]
+}
+
+function save<Answer>(
+  shard: ShareShard,
+  record: ShareStateRecord,
+  request: RequestId<Answer>,
+  answer: Answer
+): ShareEffect {
+  shard.hasObsolete = true
+  return {
+    type: 'append',
+    records: [record],
+    completion: { answers: [{ request, response: answer, failure: notSaved }] }
+  }
+}
+
+function notSaved(errorCode: number): Refusal {
+  const message = `__share_group_state did not take the change: ${errorInfo(errorCode).name}`
+  return withoutState(coordinatorAppendError(errorCode) ?? errorCode, message)
+}

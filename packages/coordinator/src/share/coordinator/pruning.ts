@@ -1,0 +1,68 @@
+import { ErrorCode } from '@gregor/protocol'
+import type { InputOf, Pruning, ShareContext, ShareEffect, ShareShard } from './context.ts'
+import type { ShareStateRecord } from './record-codec.ts'
+import { snapshotOf, weightOf } from './stored-state.ts'
+
+/** The batches that one step writes, some 200 KB. A larger state goes alone. */
+const STEP_WEIGHT = 10_000
+
+/** The number of the only timer. */
+const STEP_TIMER = 1
+
+/**
+ * A round of pruning marks the end of the log, and makes all records below the mark of the round before obsolete: each state
+ * whose snapshot is older gets a new one. A log without changes gets no mark, and so stays as it is.
+ */
+export function beginPruning(context: ShareContext, { requestId, highWatermark }: InputOf<'prune'>): ShareEffect[] {
+  const { shard } = context
+  const { mark } = shard
+  shard.round++
+  shard.mark = shard.hasObsolete ? { round: shard.round, offset: highWatermark } : undefined
+  shard.hasObsolete = false
+  shard.oversized.clear()
+  const tombstones = removeOrphans(shard)
+  if (mark === undefined) return [...tombstones, { type: 'respond', request: requestId, response: undefined }]
+  return [...tombstones, nextStep({ requestId, mark, names: [...shard.states.keys()] })]
+}
+
+export function pruneOn({ shard, now }: ShareContext, pruning: Pruning): ShareEffect[] {
+  const { names, mark } = pruning
+  const records: ShareStateRecord[] = []
+  for (let weight = 0; weight < STEP_WEIGHT && names.length > 0;) {
+    const name = names.pop()!
+    const state = shard.states.get(name)
+    if (state === undefined || (shard.states.committed(name) ?? state).origin.round >= mark.round) continue
+    records.push(snapshotOf(state, now.wallMs))
+    weight += weightOf(state)
+  }
+  if (records.length === 0) return [endPruning(shard, pruning)]
+  const whenComplete = (errorCode: number): ShareEffect[] => [
+    errorCode === ErrorCode.NONE ? nextStep(pruning) : endPruning(shard, pruning)
+  ]
+  return [{ type: 'append', records, completion: { answers: [], whenComplete } }]
+}
+
+const nextStep = (pruning: Pruning): ShareEffect => ({
+  type: 'set-timer',
+  timer: STEP_TIMER,
+  delayMs: 0,
+  input: { type: 'prune-on', pruning }
+})
+
+/** Only what is committed counts: a successor may find nothing else. */
+function endPruning(shard: ShareShard, { requestId, mark }: Pruning): ShareEffect {
+  const isNeeded = [...shard.states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
+  if (isNeeded) shard.hasObsolete = true
+  return { type: 'respond', request: requestId, response: isNeeded ? undefined : mark.offset }
+}
+
+/** Removes the states of deleted topics. If the log refuses that, the next round tries again. */
+export function removeOrphans(shard: ShareShard): ShareEffect[] {
+  const keys = Array.from(shard.states.entries(), ([, { origin }]) => origin.key)
+  return keys
+    .filter((key) => !shard.partitionExists(key))
+    .map((key) => {
+      shard.hasObsolete = true
+      return { type: 'append', records: [{ type: 'tombstone', key }], completion: { answers: [] } }
+    })
+}

@@ -1,0 +1,113 @@
+import { DeliveryState, type StateBatch } from '../share-states.ts'
+
+/**
+ * State batches in order and without overlaps, as three numbers each: first offset, last offset and rank. Objects would
+ * take three times the memory.
+ */
+export type Ranges = readonly number[]
+
+const WIDTH = 3
+
+/** Beyond so many ranges, done neighbours become one whatever their state and count. Nobody acts on the difference. */
+const EXACT_RANGES_MAX = 1000
+
+const STATE_BITS = 3
+const COUNT_BITS = 15
+const ARCHIVING = 1 << (COUNT_BITS + STATE_BITS)
+const DONE = 2 * ARCHIVING
+
+const stages: ReadonlyMap<number, number> = new Map([
+  [DeliveryState.available, 0],
+  [DeliveryState.archiving, ARCHIVING],
+  [DeliveryState.acknowledged, DONE],
+  [DeliveryState.archived, DONE]
+])
+
+/** How far a record has come. The rank of an offset only grows, so changes can be merged in any order, and twice. */
+const rankOf = ({ deliveryState, deliveryCount }: StateBatch): number =>
+  stages.get(deliveryState)! | (deliveryCount << STATE_BITS) | deliveryState
+
+export const countOf = (ranges: Ranges): number => ranges.length / WIDTH
+
+export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryCount }: StateBatch): boolean {
+  return firstOffset >= 0 && firstOffset <= lastOffset && stages.has(deliveryState) && deliveryCount >= 0
+}
+
+/** The batches may be in any order, and overlap. */
+export function toRanges(batches: readonly StateBatch[]): Ranges {
+  const runs: number[][] = []
+  let end = Infinity
+  for (const batch of batches) {
+    if (batch.firstOffset <= end) runs.push([])
+    extend(runs.at(-1)!, batch.firstOffset, batch.lastOffset, rankOf(batch))
+    end = batch.lastOffset
+  }
+  return overlayAll(runs)
+}
+
+export function toBatches(ranges: Ranges): StateBatch[] {
+  const batches: StateBatch[] = []
+  for (let at = 0; at < ranges.length; at += WIDTH) {
+    const rank = ranges[at + 2]!
+    batches.push({
+      firstOffset: ranges[at]!,
+      lastOffset: ranges[at + 1]!,
+      deliveryState: rank % (1 << STATE_BITS),
+      deliveryCount: (rank % ARCHIVING) >> STATE_BITS
+    })
+  }
+  return batches
+}
+
+/** Lays changes over ranges, and drops what lies below the start offset. */
+export function mergeRanges(ranges: Ranges, changes: readonly Ranges[], startOffset: number): Ranges {
+  const merged = overlay(ranges, overlayAll(changes), startOffset)
+  return countOf(merged) > EXACT_RANGES_MAX ? joinDone(merged) : merged
+}
+
+/** In halves, so that no range is copied once for each of the others. */
+function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ranges {
+  if (to - from <= 1) return layers[from] ?? []
+  const middle = (from + to) >> 1
+  return overlay(overlayAll(layers, from, middle), overlayAll(layers, middle, to), 0)
+}
+
+/** Each offset from `startOffset` on gets the higher of its two ranks. */
+function overlay(left: Ranges, right: Ranges, startOffset: number): Ranges {
+  const merged: number[] = []
+  let [atLeft, atRight, next] = [0, 0, startOffset]
+  for (;;) {
+    while (atLeft < left.length && left[atLeft + 1]! < next) atLeft += WIDTH
+    while (atRight < right.length && right[atRight + 1]! < next) atRight += WIDTH
+    const first = Math.max(next, Math.min(left[atLeft] ?? Infinity, right[atRight] ?? Infinity))
+    if (first === Infinity) return merged
+    const last = Math.min(sameUntil(left, atLeft, first), sameUntil(right, atRight, first))
+    extend(merged, first, last, Math.max(rankAt(left, atLeft, first), rankAt(right, atRight, first)))
+    next = last + 1
+  }
+}
+
+/** The end of the range at `at` if the offset is in it, or else of the gap before it. */
+function sameUntil(ranges: Ranges, at: number, offset: number): number {
+  const first = ranges[at] ?? Infinity
+  return offset < first ? first - 1 : ranges[at + 1]!
+}
+
+const rankAt = (ranges: Ranges, at: number, offset: number): number =>
+  offset < (ranges[at] ?? Infinity) ? -1 : ranges[at + 2]!
+
+function extend(ranges: number[], first: number, last: number, rank: number): void {
+  if (ranges.at(-1) === rank && ranges.at(-2) === first - 1) ranges[ranges.length - 2] = last
+  else ranges.push(first, last, rank)
+}
+
+function joinDone(ranges: Ranges): Ranges {
+  const joined: number[] = []
+  for (let at = 0; at < ranges.length; at += WIDTH) {
+    const rank = ranges[at + 2]!
+    const before = joined.at(-1) ?? 0
+    const joins = rank >= DONE && before >= DONE && joined.at(-2) === ranges[at]! - 1
+    extend(joined, ranges[at]!, ranges[at + 1]!, joins ? before : rank)
+  }
+  return joined
+}
