@@ -29,11 +29,10 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   [`${tools}.FeatureCommand @ upgrade --feature shoe=1`, 1, /does not support this feature/],
   [`${tools}.FeatureCommand @ upgrade --feature gregor.version=2`, 0, /^gregor\.version was upgraded to 2/m],
   [`${tools}.FeatureCommand @ downgrade --feature gregor.version=1`, 0, /^gregor\.version was downgraded to 1/m],
-  [
-    `${tools}.FeatureCommand @ upgrade --release-version 4.3`,
-    1,
-    /no share\.version and no streams\.version.*nothing to upgrade/
-  ],
+  [`${tools}.FeatureCommand @ describe`, 0, /share\.version.*SupportedMaxVersion: 2.*FinalizedVersionLevel: 2/],
+  [`${tools}.FeatureCommand @ disable --feature share.version`, 0, /^share\.version was disabled/m],
+  [`${tools}.FeatureCommand @ upgrade --feature share.version=2`, 0, /^share\.version was upgraded to 2/m],
+  [`${tools}.FeatureCommand @ upgrade --release-version 4.3`, 1, /has no streams\.version.*nothing to upgrade/],
   [`${tools}.FeatureCommand @ upgrade --metadata 4.3-IV0`, 0, /^metadata\.version was upgraded to 30/m],
   [`${tools}.FeatureCommand @ version-mapping`, 0, /^metadata\.version=30/m],
   [`${tools}.MetadataQuorumCommand @ describe --status`, 0, /^LeaderId: +[123]$/m],

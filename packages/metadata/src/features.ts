@@ -12,6 +12,8 @@ export interface Feature {
    * nothing that older nodes do not know. It is also the highest level of nodes that do not tell theirs.
    */
   readonly firstLevel: number
+  /** The level with which a new cluster begins, if that is higher and its first voters support it. */
+  readonly foundingLevel?: number
   /** The level cannot be changed, because something else would have to change with it. */
   readonly fixed?: true
   /** What nodes below a level cannot do. */
@@ -39,6 +41,7 @@ export const features: readonly Feature[] = [
     minLevel: 0,
     maxLevel: 2,
     firstLevel: 0,
+    foundingLevel: 2,
     adds: { 1: 'serve share groups', 2: 'write dead letters' }
   },
   /**

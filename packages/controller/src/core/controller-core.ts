@@ -6,6 +6,7 @@ import { ReplicaLoads } from './balance/replica-loads.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { EndedPlacements } from './ended-placements.ts'
 import { ExpiredTokens } from './expired-tokens.ts'
+import { foundingLevels } from './feature-levels.ts'
 import { fence } from './fencing.ts'
 import { completeMoves } from './move-partition.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
@@ -73,8 +74,8 @@ export class ControllerCore {
   }
 
   /**
-   * The first operation of a leadership: creates the cluster id with its first users, records the first voters of the quorum, and
-   * completes changes that the previous controller may have left unfinished.
+   * The first operation of a leadership: creates the cluster id with its first features and users, records the first voters of the
+   * quorum, and completes changes that the previous controller may have left unfinished.
    */
   activate(
     clusterId: string,
@@ -84,7 +85,7 @@ export class ControllerCore {
     return (state, context) => {
       const records: MetadataRecord[] = []
       if (state.image.clusterId === undefined) {
-        records.push({ type: 'cluster', clusterId }, ...firstUsers)
+        records.push({ type: 'cluster', clusterId }, ...foundingLevels(state, firstVoters), ...firstUsers)
         if (firstUsers.length > 0) records.push(...scramSecretRecords(state, context))
       }
       if (state.image.quorumMembers.size === 0) {

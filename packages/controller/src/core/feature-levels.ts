@@ -1,10 +1,12 @@
 import {
   type Feature,
   featureRecord,
+  features,
   finalizedLevel,
   levelsOf,
   type LevelRange,
-  type MetadataRecord
+  type MetadataRecord,
+  type QuorumMember
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from './outcome.ts'
@@ -18,6 +20,23 @@ export interface Hindrance {
   readonly levels: LevelRange | undefined
   /** What to do about it. */
   readonly remedy: string
+}
+
+/**
+ * The levels with which a new cluster begins: it has no earlier version to go back to. Voters tell what they support when they
+ * look for each other. One that has not told it yet, and turns out to be older, is refused like any node that joins later.
+ */
+export function foundingLevels(
+  { memberFeatures }: ControllerState,
+  firstVoters: readonly QuorumMember[]
+): readonly MetadataRecord[] {
+  const told = firstVoters.flatMap(({ nodeId }) => memberFeatures.get(nodeId) ?? [])
+  return features.flatMap((feature) => {
+    const { foundingLevel } = feature
+    if (foundingLevel === undefined || told.length === 0) return []
+    const isSupported = told.every((supported) => levelsOf(supported, feature).maxLevel >= foundingLevel)
+    return isSupported ? [featureRecord(feature, foundingLevel)] : []
+  })
 }
 
 /**
@@ -52,8 +71,8 @@ export function whatHinders(
     if (level > levels.maxLevel) return { node, levels, remedy: 'Upgrade it first' }
     return level < levels.minLevel ? { node, levels, remedy: 'Start an earlier version of it first' } : undefined
   }
-  for (const { id, features } of image.brokers.values()) {
-    const hindrance = check(`Broker ${id}`, features)
+  for (const { id, features: supported } of image.brokers.values()) {
+    const hindrance = check(`Broker ${id}`, supported)
     if (hindrance !== undefined) return hindrance
   }
   for (const { nodeId, voter } of image.quorumMembers.values()) {

@@ -229,6 +229,7 @@ class Node implements ControllerNode {
     const { serveBroker } = this.#options
     if (request.brokerRequest !== undefined && serveBroker !== undefined) return serveBroker(request.brokerRequest)
     if (request.quorumState === undefined) return this.#service.call(request, peer)
+    this.#memberFeatures.set(BrokerId(peer.nodeId), peer.features ?? '')
     return { leaderId: this.leaderId, quorumState: await this.#membership.answer(request.quorumState, peer) }
   }
 

@@ -66,12 +66,30 @@ describe('UpdateFeatures', () => {
       ['streams.version', 1, upgrade],
       ['transaction.version', 2, upgrade]
     )
-    const missing = 'This cluster has no share.version and no streams.version. '
-    expect(release().errorMessage).toContain(
-      `${missing}All other features in the request have the wanted versions already`
-    )
+    const missing = 'This cluster has no streams.version. '
     update(controller, ['transaction.version', 1, downgrade])()
-    expect(release().errorMessage).toContain(`${missing}Name the other features one by one, with --feature`)
+    expect(release().errorMessage).toContain(
+      `${missing}Upgrade the others with: --feature share.version=1 --feature transaction.version=2`
+    )
+    update(controller, ['share.version', 2, upgrade], ['transaction.version', 2, upgrade])()
+    expect(release().errorMessage).toContain(
+      `${missing}All other features in the request have at least the wanted versions`
+    )
+  })
+
+  test('share.version is raised when all brokers support it, and lowered for one that does not', () => {
+    const controller = new CoreHarness()
+    const earlier = { features: 'gregor.version=1-2' }
+    controller.register(2, earlier)
+    const raise = update(controller, ['share.version', 2, upgrade])
+    expect(raise().errorMessage).toMatch(/ Broker 2 only supports versions 0-0. Upgrade it first$/)
+    controller.register(2)
+    expect(raise().errorCode).toBe(ErrorCode.NONE)
+    expect(controller.register(3, earlier)).toMatchObject({
+      refusal: { message: expect.stringMatching(/run: kafka-features downgrade --feature share.version=0$/) }
+    })
+    expect(update(controller, ['share.version', 0, downgrade])().errorCode).toBe(ErrorCode.NONE)
+    expect(controller.register(3, earlier).type).toBe('registered')
   })
 
   test('raises no feature above what a node supports, and names the node', () => {

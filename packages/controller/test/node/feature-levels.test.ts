@@ -1,4 +1,4 @@
-import { gregorVersion } from '@gregor/metadata'
+import { finalizedLevel, gregorVersion, shareVersion } from '@gregor/metadata'
 import { UpdateFeaturesApi, type UpdateFeaturesResponse } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { TestCluster } from '../support/test-cluster.ts'
@@ -26,4 +26,15 @@ test('a controller that is no broker tells what it supports, too', async () => {
   await cluster.untilReady()
   await cluster.time.pass(1_000)
   expect((await raise(2)).errorMessage).toBeNull()
+})
+
+test.each([
+  ['has share groups', [], 2],
+  ['with a voter of an earlier version has none', [3], 0]
+])('a new cluster %s', async (_, earlier, level) => {
+  cluster = new TestCluster()
+  for (const id of earlier) cluster.firstRelease.add(id)
+  await cluster.start()
+  await cluster.untilReady()
+  expect(finalizedLevel(cluster.node(1).image, shareVersion)).toBe(level)
 })

@@ -18,7 +18,8 @@ export function updateFeatures(
   { featureUpdates, validateOnly }: UpdateFeaturesRequest
 ): Outcome<UpdateFeaturesResponseInput> {
   const records: MetadataRecord[] = []
-  for (const update of featureUpdates) {
+  // A feature that is missing here is the first thing to know.
+  for (const update of [...featureUpdates.filter(isUnknown), ...featureUpdates]) {
     const change = changeOf(state, update)
     if (typeof change !== 'string') {
       records.push(...change)
@@ -42,11 +43,17 @@ function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]):
   const unknown = updates.filter(isUnknown).map(({ feature }) => feature)
   const others = updates.filter((update) => !isUnknown(update))
   if (others.length === 0) return ''
-  const isDone = others.every((update) => changeOf(state, update).length === 0)
-  const rest = isDone
-    ? 'All other features in the request have the wanted versions already: there is nothing to upgrade'
-    : 'Name the other features one by one, with --feature'
-  return ` This cluster has no ${unknown.join(' and no ')}. ${rest}.`
+  const options = others
+    .filter(({ feature: name, maxVersionLevel }) => {
+      const feature = features.find((candidate) => candidate.name === name)
+      return feature !== undefined && finalizedLevel(state.image, feature) < maxVersionLevel
+    })
+    .map(({ feature, maxVersionLevel }) => `--feature ${feature}=${maxVersionLevel}`)
+  const rest =
+    options.length === 0
+      ? 'All other features in the request have at least the wanted versions: there is nothing to upgrade.'
+      : `Upgrade the others with: ${options.join(' ')}`
+  return ` This cluster has no ${unknown.join(' and no ')}. ${rest}`
 }
 
 /** The records of one update, or why it cannot be. */
