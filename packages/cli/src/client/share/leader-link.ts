@@ -4,7 +4,7 @@ import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
 import { CommandError } from '../../faults.ts'
 import { answerText } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
-import { readAcquired } from './acquired.ts'
+import { readAcquired, UnpackBudget, type UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from './deliveries.ts'
 import type { Locks } from './locks.ts'
 import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession } from './share-session.ts'
@@ -47,7 +47,7 @@ interface LinkOptions {
   readonly leader: number
   readonly member: MemberName
   readonly locks: Locks
-  readonly decompressedBytesMax: number
+  readonly unpack: UnpackLimits | undefined
 }
 
 /** Fetches and acknowledges at one leader, over as many share sessions as it takes. */
@@ -56,7 +56,7 @@ export class LeaderLink {
   readonly #leader: number
   readonly #member: MemberName
   readonly #locks: Locks
-  readonly #decompressedBytesMax: number
+  readonly #unpack: UnpackLimits | undefined
   readonly #turn = new Gate(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
@@ -66,7 +66,7 @@ export class LeaderLink {
     this.#leader = options.leader
     this.#member = options.member
     this.#locks = options.locks
-    this.#decompressedBytesMax = options.decompressedBytesMax
+    this.#unpack = options.unpack
   }
 
   fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
@@ -110,6 +110,7 @@ export class LeaderLink {
     const deliveries: Delivery[] = []
     const faults: CommandError[] = []
     const skipped: Acknowledgement[] = []
+    const budget = new UnpackBudget(this.#unpack)
     for (const { topicId, partitions } of responses) {
       const topic = asked.find((known) => known.topicId === topicId)?.topic ?? topicId
       for (const {
@@ -122,7 +123,7 @@ export class LeaderLink {
         const at = { topicId, topic, partition }
         if (errorCode !== ErrorCode.NONE)
           faults.push(new CommandError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { errorCode }))
-        const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, this.#decompressedBytesMax)
+        const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
           const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, lockMs)
           deliveries.push({ ...record, topic, partition, lock, lockMs })

@@ -2,7 +2,7 @@ import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { CommandError } from '../../faults.ts'
 import { Alarm } from '../alarm.ts'
-import { decompressedBytesMax } from '../fetch.ts'
+import type { UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
 import { Locks } from './locks.ts'
@@ -26,10 +26,10 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 ])
 
 export interface ConsumerOptions extends ShareSubscription {
-  /** Fetch from all partitions of the topics, whichever are assigned. Leaders allow that. */
+  /** Fetch from all partitions of these topics, whatever is subscribed or assigned. Leaders allow that. */
   readonly everyPartition?: boolean
-  /** Records in a larger batch are released. */
-  readonly decompressedBytesMax?: number
+  /** Records beyond these limits are released. */
+  readonly unpack?: UnpackLimits
 }
 
 export interface TakeOptions {
@@ -84,6 +84,11 @@ export class ShareConsumer {
   /** Whether the last look for records reached all partitions of an assignment. */
   get seesAll(): boolean {
     return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0
+  }
+
+  /** What kept the last look for records from a partition. */
+  get obstacle(): string | undefined {
+    return this.#faults[0]?.message ?? (this.#routes?.areComplete === true ? undefined : 'a partition has no leader')
   }
 
   get locksHeld(): number {
@@ -187,7 +192,9 @@ export class ShareConsumer {
     if (isStale) {
       this.#routesEndMs = clock.monotonicMs() + routesMs
       const assignment = this.#options.everyPartition === true ? undefined : this.#member.assignment
-      const metadata = await this.#noting(cluster.metadata(this.#member.topics))
+      const metadata = await this.#noting(
+        cluster.metadata(assignment === undefined ? this.#options.topics : this.#member.topics)
+      )
       if (metadata !== undefined) this.#routes = routesOf(metadata, assignment)
     }
     const byLeader = this.#routes?.byLeader ?? new Map<number, never>()
@@ -207,7 +214,7 @@ export class ShareConsumer {
         leader,
         member,
         locks: this.#locks,
-        decompressedBytesMax: this.#options.decompressedBytesMax ?? decompressedBytesMax
+        unpack: this.#options.unpack
       })
     this.#links.set(leader, link)
     return link

@@ -26,7 +26,8 @@ export interface ShareSubscription {
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession
-  #subscription: ShareSubscription
+  readonly #subscription: ShareSubscription
+  #topics: readonly string[]
   readonly #onChange: () => void
   readonly #coordinator: CoordinatorLink
   readonly #alarm: Alarm
@@ -42,6 +43,7 @@ export class ShareMember {
     this.id = session.newId()
     this.#session = session
     this.#subscription = subscription
+    this.#topics = subscription.topics
     this.#onChange = onChange
     this.#alarm = new Alarm(session.pause)
     this.#coordinator = new CoordinatorLink(session, subscription.group, {
@@ -56,12 +58,12 @@ export class ShareMember {
   }
 
   get topics(): readonly string[] {
-    return this.#subscription.topics
+    return this.#topics
   }
 
   /** The coordinator is told at once. */
   subscribe(topics: readonly string[]): void {
-    this.#subscription = { ...this.#subscription, topics }
+    this.#topics = topics
     this.#hurryMs = firstHurryMs
     this.#alarm.ring()
   }
@@ -131,8 +133,10 @@ export class ShareMember {
   }
 
   async #send(memberEpoch: number): Promise<ShareGroupHeartbeatResponse> {
-    const { group, topics } = this.#subscription
+    const { group } = this.#subscription
     const connection = await this.#coordinator.connection()
+    // Nobody can join without a topic.
+    const topics = memberEpoch === joining && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
     // With the topics, the answer always has the assignment, so an answer that gets lost does no harm.
     const subscribedTopicNames = memberEpoch === leaving ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
@@ -149,7 +153,7 @@ export class ShareMember {
       this.#assignment = topics
       this.#onChange()
     }
-    if (topics.length >= this.#subscription.topics.length) return heartbeatIntervalMs
+    if (topics.length >= this.#topics.length) return heartbeatIntervalMs
     const delayMs = Math.min(this.#hurryMs, heartbeatIntervalMs)
     this.#hurryMs = delayMs * 1.5
     return delayMs
