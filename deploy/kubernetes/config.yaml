@@ -18,6 +18,8 @@ data:
     offsets.topic.replication.factor=3
     transaction.state.log.replication.factor=3
     transaction.state.log.min.isr=2
+    share.coordinator.state.topic.replication.factor=3
+    share.coordinator.state.topic.min.isr=2
     admin.listener=
     admin.port=9644
     # Whoever reaches the admin port may use the console, the HTTP interface and the schema registry.

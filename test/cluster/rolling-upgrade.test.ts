@@ -1,5 +1,5 @@
 // Brokers of the first release and of this version form one cluster while it is upgraded, and while it goes back.
-import { gregorVersion } from '@gregor/metadata'
+import { gregorVersion, shareVersion } from '@gregor/metadata'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -41,10 +41,10 @@ async function inSync(): Promise<void> {
   await until('writes go on', () => load!.acknowledged.size > size + 100)
 }
 
-/** Asks a broker for a level of gregor.version. Resolves with why it cannot be. */
-async function setLevel(via: number, level: number): Promise<string | null> {
+/** Asks a broker for a level of a feature. Resolves with why it cannot be. */
+async function setLevel(via: number, level: number, { name, firstLevel } = gregorVersion): Promise<string | null> {
   const client = await rawClient(cluster.layout.brokers[via - 1]!.kafkaPort)
-  const update = { feature: gregorVersion.name, maxVersionLevel: level, upgradeType: level === 1 ? 2 : 1 }
+  const update = { feature: name, maxVersionLevel: level, upgradeType: level === firstLevel ? 2 : 1 }
   const request = { featureUpdates: [update], timeoutMs: 10_000, validateOnly: false }
   const { errorMessage } = await client.request(UpdateFeaturesApi, 1, request)
   client.close()
@@ -81,6 +81,8 @@ upgrading(
     }
     const [first, second, controller] = await inOrder()
     expect(await setLevel(controller, 2)).toBeNull()
+    expect(await setLevel(controller, 2, shareVersion)).toBeNull()
+    expect(await setLevel(controller, 0, shareVersion)).toBeNull()
 
     await restart(first, old)
     const refusal = 'does not support finalized version 2 of gregor.version'
@@ -90,6 +92,7 @@ upgrading(
     expect(await setLevel(controller, 1)).toBeNull()
     await inSync()
     expect(await setLevel(controller, 2)).toContain(`Broker ${first} only supports versions 1-1. Upgrade it first`)
+    expect(await setLevel(controller, 2, shareVersion)).toContain(`Broker ${first} only supports versions 0-0`)
     for (const id of [second, controller]) {
       await restart(id, old)
       await inSync()

@@ -77,6 +77,7 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
   if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
+  // The snapshot follows the update instead of replacing it: the write succeeds also if the log refuses so large a record.
   const whenComplete = (errorCode: number): ShareEffect[] => {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
     return []

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { InputOf, Pruning, ShareContext, ShareEffect, ShareShard } from './context.ts'
+import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } from './context.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
@@ -35,9 +35,9 @@ export function pruneOn({ shard, now }: ShareContext, pruning: Pruning): ShareEf
     records.push(snapshotOf(state, now.wallMs))
     weight += weightOf(state)
   }
-  if (records.length === 0) return [endPruning(shard, pruning)]
+  if (records.length === 0) return [isNeeded(shard, mark) ? giveUp(shard, pruning) : end(pruning, mark.offset)]
   const whenComplete = (errorCode: number): ShareEffect[] => [
-    errorCode === ErrorCode.NONE ? nextStep(pruning) : endPruning(shard, pruning)
+    errorCode === ErrorCode.NONE ? nextStep(pruning) : giveUp(shard, pruning)
   ]
   return [{ type: 'append', records, completion: { answers: [], whenComplete } }]
 }
@@ -49,11 +49,20 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Only what is committed counts: a successor may find nothing else. */
-function endPruning(shard: ShareShard, { requestId, mark }: Pruning): ShareEffect {
-  const isNeeded = [...shard.states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
-  if (isNeeded) shard.hasObsolete = true
-  return { type: 'respond', request: requestId, response: isNeeded ? undefined : mark.offset }
+/** Whether a committed state still rests on records below the mark, because its tombstone is not committed yet. */
+const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
+  [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
+
+const end = ({ requestId }: Pruning, offset: number | undefined): ShareEffect => ({
+  type: 'respond',
+  request: requestId,
+  response: offset
+})
+
+/** A later round tries again. */
+function giveUp(shard: ShareShard, pruning: Pruning): ShareEffect {
+  shard.hasObsolete = true
+  return end(pruning, undefined)
 }
 
 /** Removes the states of deleted topics. If the log refuses that, the next round tries again. */

@@ -35,11 +35,12 @@ export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryC
 
 /** The batches may be in any order, and overlap. */
 export function toRanges(batches: readonly StateBatch[]): Ranges {
-  const runs: number[][] = []
-  let end = Infinity
+  let run: number[] = []
+  const runs = [run]
+  let end = -1
   for (const batch of batches) {
-    if (batch.firstOffset <= end) runs.push([])
-    extend(runs.at(-1)!, batch.firstOffset, batch.lastOffset, rankOf(batch))
+    if (batch.firstOffset <= end) runs.push((run = []))
+    extend(run, batch.firstOffset, batch.lastOffset, rankOf(batch))
     end = batch.lastOffset
   }
   return overlayAll(runs)
@@ -62,7 +63,8 @@ export function toBatches(ranges: Ranges): StateBatch[] {
 /** Lays changes over ranges, and drops what lies below the start offset. */
 export function mergeRanges(ranges: Ranges, changes: readonly Ranges[], startOffset: number): Ranges {
   const merged = overlay(ranges, overlayAll(changes), startOffset)
-  return countOf(merged) > EXACT_RANGES_MAX ? joinDone(merged) : merged
+  if (countOf(merged) > EXACT_RANGES_MAX) joinDone(merged)
+  return merged
 }
 
 /** In halves, so that no range is copied once for each of the others. */
@@ -73,7 +75,7 @@ function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ra
 }
 
 /** Each offset from `startOffset` on gets the higher of its two ranks. */
-function overlay(left: Ranges, right: Ranges, startOffset: number): Ranges {
+function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   const merged: number[] = []
   let [atLeft, atRight, next] = [0, 0, startOffset]
   for (;;) {
@@ -97,17 +99,17 @@ const rankAt = (ranges: Ranges, at: number, offset: number): number =>
   offset < (ranges[at] ?? Infinity) ? -1 : ranges[at + 2]!
 
 function extend(ranges: number[], first: number, last: number, rank: number): void {
-  if (ranges.at(-1) === rank && ranges.at(-2) === first - 1) ranges[ranges.length - 2] = last
+  const end = ranges.length
+  if (end > 0 && ranges[end - 1] === rank && ranges[end - 2] === first - 1) ranges[end - 2] = last
   else ranges.push(first, last, rank)
 }
 
-function joinDone(ranges: Ranges): Ranges {
-  const joined: number[] = []
-  for (let at = 0; at < ranges.length; at += WIDTH) {
-    const rank = ranges[at + 2]!
-    const before = joined.at(-1) ?? 0
-    const joins = rank >= DONE && before >= DONE && joined.at(-2) === ranges[at]! - 1
-    extend(joined, ranges[at]!, ranges[at + 1]!, joins ? before : rank)
+function joinDone(ranges: number[]): void {
+  let end = WIDTH
+  for (let at = WIDTH; at < ranges.length; at += WIDTH) {
+    const joins = ranges[at + 2]! >= DONE && ranges[end - 1]! >= DONE && ranges[end - 2] === ranges[at]! - 1
+    if (joins) ranges[end - 2] = ranges[at + 1]!
+    else for (let field = 0; field < WIDTH; field++) ranges[end++] = ranges[at + field]!
   }
-  return joined
+  ranges.length = end
 }

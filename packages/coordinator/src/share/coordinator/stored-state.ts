@@ -74,8 +74,10 @@ export function withUpdate(state: StoredState, update: ShareUpdateValue): Stored
 export const stateBatchesOf = (state: StoredState): StateBatch[] => toBatches(merged(state))
 
 function merged({ ranges, unmerged, startOffset }: Pick<StoredState, 'ranges' | 'unmerged' | 'startOffset'>): Ranges {
+  if (unmerged === undefined) return ranges
   const changes: Ranges[] = []
-  for (let change = unmerged; change !== undefined; change = change.earlier) changes.push(change.ranges)
+  for (let change: Unmerged | undefined = unmerged; change !== undefined; change = change.earlier)
+    changes.push(change.ranges)
   return mergeRanges(ranges, changes, startOffset)
 }
 
@@ -83,9 +85,12 @@ function merged({ ranges, unmerged, startOffset }: Pick<StoredState, 'ranges' | 
 export const weightOf = ({ ranges, unmerged }: StoredState): number =>
   UPDATE_WEIGHT + countOf(ranges) + (unmerged?.weight ?? 0)
 
-/** A large state waits for updates of its own size, so that snapshots at most double what is written. */
+/**
+ * Whether the next update is followed by a snapshot. A large state waits for updates of its own size, so that snapshots at
+ * most double what is written.
+ */
 export function isSnapshotDue({ updateCount, updatesWeight, ranges }: StoredState, updateCountMax: number): boolean {
-  return (updateCount >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= countOf(ranges)
+  return (updateCount + 1 >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= countOf(ranges)
 }
 
 export function snapshotOf(state: StoredState, writeTimestamp: number): ShareStateRecord {

@@ -1,0 +1,135 @@
+import { LeaderEpoch } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import { describe, expect, test } from '@jest/globals'
+import { shareStateCodec } from '../../src/share/coordinator/record-codec.ts'
+import { batch, keyOf, ShareStateStory } from '../support/share-state-story.ts'
+
+const key = keyOf()
+
+describe('state that was never made', () => {
+  test('can be neither read nor written (kafka#19861)', async () => {
+    const story = await ShareStateStory.leading()
+    expect((await story.read()).errorCode).toBe(ErrorCode.INVALID_REQUEST)
+    expect(await story.write({})).toBe(ErrorCode.INVALID_REQUEST)
+    expect(story.records).toEqual([])
+  })
+
+  test('has a summary without a start offset, and can be deleted', async () => {
+    const story = await ShareStateStory.leading()
+    expect(await story.coordinator.readSummary(key)).toMatchObject({
+      errorCode: 0,
+      startOffset: -1,
+      deliveryCompleteCount: -1
+    })
+    expect((await story.answer(story.coordinator.delete(key))).errorCode).toBe(ErrorCode.NONE)
+  })
+})
+
+describe('initialize', () => {
+  test('replaces everything, and no leader has read the new state', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.write({ startOffset: 50, deliveryCompleteCount: 1, stateBatches: [batch(51, 51, 2)] })
+    await story.initialize(2, 7)
+    const summary = { stateEpoch: 2, leaderEpoch: -1, startOffset: 7, deliveryCompleteCount: 0 }
+    expect(await story.coordinator.readSummary(key)).toMatchObject(summary)
+    expect(await story.read(3)).toMatchObject({ stateEpoch: 2, startOffset: 7, stateBatches: [] })
+  })
+
+  test('keeps the progress when it is sent again, and refuses an older epoch', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.write({ startOffset: 50 })
+    expect((await story.initialize(1, 0)).errorCode).toBe(ErrorCode.NONE)
+    expect((await story.initialize(0, 0)).errorCode).toBe(ErrorCode.FENCED_STATE_EPOCH)
+    expect(await story.coordinator.readSummary(key)).toMatchObject({ stateEpoch: 1, leaderEpoch: 5, startOffset: 50 })
+  })
+
+  test('sent again, it is not confirmed before the first attempt is committed', async () => {
+    const story = await ShareStateStory.leading()
+    const attempts = [1, 2].map(() => story.coordinator.initialize(key, { stateEpoch: 1, startOffset: 0 }))
+    story.time.advance(0)
+    story.log.refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
+    for (const { errorCode } of await Promise.all(attempts)) expect(errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  })
+})
+
+describe('fencing', () => {
+  test('a read fences older leaders, also at the next coordinator', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.read(6)
+    await story.failOver()
+    expect((await story.coordinator.readSummary(key)).leaderEpoch).toBe(6)
+    expect(await story.write({ leaderEpoch: 5 })).toBe(ErrorCode.FENCED_LEADER_EPOCH)
+    expect((await story.read(5)).errorCode).toBe(ErrorCode.FENCED_LEADER_EPOCH)
+    expect(await story.write({ leaderEpoch: 6 })).toBe(ErrorCode.NONE)
+  })
+
+  test('altered offsets fence a leader until it reads them', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.initialize(2, 7)
+    expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.FENCED_STATE_EPOCH)
+    await story.read()
+    expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.FENCED_STATE_EPOCH)
+    expect(await story.write({ startOffset: 8, stateEpoch: 2 })).toBe(ErrorCode.NONE)
+  })
+
+  test('a group that is made again with the same epoch does not get the writes of the deleted one', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.answer(story.coordinator.delete(key))
+    expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.INVALID_REQUEST)
+    await story.initialize(1, 0)
+    expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.FENCED_STATE_EPOCH)
+  })
+})
+
+describe('write', () => {
+  test('a late one moves neither the start offset nor the count of done records back', async () => {
+    const story = await ShareStateStory.inUse()
+    await story.write({ startOffset: 10, deliveryCompleteCount: 2, stateBatches: [batch(11, 12, 2)] })
+    await story.write({ startOffset: 10, deliveryCompleteCount: 1, stateBatches: [batch(11, 11, 2), batch(12, 12, 0)] })
+    await story.write({ startOffset: 0, deliveryCompleteCount: 9, stateBatches: [batch(1, 9, 2)] })
+    await story.failOver()
+    expect(await story.coordinator.readSummary(key)).toMatchObject({ startOffset: 10, deliveryCompleteCount: 2 })
+    expect((await story.read()).stateBatches).toEqual([batch(11, 12, 2)])
+  })
+
+  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('refuses %j', async (invalid) => {
+    const story = await ShareStateStory.inUse()
+    expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
+  })
+
+  test('one that the log refuses leaves no trace, and no answer shows it', async () => {
+    const story = await ShareStateStory.inUse()
+    const written = story.beginWrite({ startOffset: 10, stateBatches: [batch(11, 12, 2)] })
+    const read = story.coordinator.read(key, LeaderEpoch(5))
+    expect((await story.coordinator.readSummary(key)).startOffset).toBe(0)
+    story.log.refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
+    const refused = {
+      errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
+      errorMessage: expect.stringContaining('NOT_ENOUGH_REPLICAS')
+    }
+    expect([await written, await read]).toMatchObject([refused, refused])
+    expect(await story.read()).toMatchObject({ startOffset: 0, stateBatches: [] })
+  })
+})
+
+test.each(['at once', 'by the next coordinator'])('the states of a deleted topic are removed %s', async (when) => {
+  const story = await ShareStateStory.inUse()
+  story.topicExists = false
+  if (when === 'at once') story.coordinator.onTopicsDeleted()
+  else await story.failOver()
+  story.settle()
+  expect(story.records.at(-1)).toEqual({ type: 'tombstone', key })
+  expect(await story.write({})).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  expect((await story.initialize(2, 0)).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+})
+
+test('keys begin with their type, and one of either type without a value deletes the state', () => {
+  const fields = ['0007776f726b657273', 'ababcccdeeff00112233445566778899', '00000000'].join('')
+  expect(shareStateCodec.encode({ type: 'tombstone', key }).key.toString('hex')).toBe(`0000${fields}`)
+  const decoded = (type: string) => shareStateCodec.decode(Buffer.from(type + fields, 'hex'), null)
+  expect(['0000', '0001', '0002'].map(decoded)).toEqual([
+    { type: 'tombstone', key },
+    { type: 'tombstone', key },
+    undefined
+  ])
+})
