@@ -1,5 +1,6 @@
 import type { BrokerId, HostPort } from '@gregor/base'
 import type { BrokerConfig } from '@gregor/config'
+import type { ShareReports } from '@gregor/share'
 import { AuditLog } from './audit/audit-log.ts'
 import { AuditTopic } from './audit/audit-topic.ts'
 import { audited } from './audit/audited.ts'
@@ -26,6 +27,7 @@ import type { BrokerPorts } from './ports.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { registerQuotaGauges } from './quotas/quota-gauges.ts'
 import { shareStateApis } from './share-state/state-handlers.ts'
+import { createShares } from './share/create-shares.ts'
 import { UnreachableBrokers } from './metadata/unreachable-brokers.ts'
 
 export interface BrokerOptions {
@@ -78,6 +80,8 @@ export interface KafkaBroker {
   /** Serves a request of another broker. */
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
+  /** What this broker knows of share groups, as the leader of their partitions. */
+  readonly shares: ShareReports
   /** The listeners with the ports that they listen on. */
   readonly addresses: readonly ListenerAddress[]
   readonly connectionCount: number
@@ -116,7 +120,8 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
           topicCreator: createTopicCreator({ ...options.ports, settings: values })
         })
   const audit = new AuditLog({ ...options.ports, topic: auditTopic })
-  const registry = createApiRegistry({ ...options, unreachableBrokers, quotas, audit })
+  const shares = createShares(options)
+  const registry = createApiRegistry({ ...options, unreachableBrokers, quotas, audit, shares })
   registerMemoryGauges(metrics, memory)
   registerQuotaGauges(metrics, quotas)
   const live = { ...options, metadata: options.ports.metadata }
@@ -164,6 +169,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   }))
   const stop = async (stopOptions: { readonly graceMs: number }): Promise<void> => {
     await Promise.all(listeners.map(({ listener }) => listener.stop(stopOptions)))
+    shares.close()
     if (stopOptions.graceMs > 0) await auditTopic?.close()
   }
 
@@ -176,6 +182,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
       throw failure.reason
     },
     stop,
+    shares,
     inside: () => ({
       dispatcher,
       ownDispatcher: new Dispatcher({ registry: unguarded, metrics: requestMetrics, log, clock, scheduler }),

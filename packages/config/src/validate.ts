@@ -45,12 +45,7 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
     if (Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
     if (Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
   }
-  const deadLetters = checked.value.values.get('errors.deadletterqueue.topic.name') ?? ''
-  const prefix = broker['errors.deadletterqueue.topic.name.prefix']
-  if (deadLetters === '' || deadLetters.startsWith(prefix)) return checked
-  return wrong(
-    `errors.deadletterqueue.topic.name must begin with ${prefix} (the broker's errors.deadletterqueue.topic.name.prefix), such as ${prefix}${deadLetters}`
-  )
+  return checked
 }
 
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>

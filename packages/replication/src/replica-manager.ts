@@ -77,6 +77,7 @@ export class ReplicaManager implements Replicas {
   readonly fetch: Replicas['fetch']
   readonly listOffset: Replicas['listOffset']
   readonly endOffsetForEpoch: Replicas['endOffsetForEpoch']
+  readonly ledLog: Replicas['ledLog']
   readonly activeProducers: Replicas['activeProducers']
   readonly transactionOf: Replicas['transactionOf']
   readonly deleteRecords: Replicas['deleteRecords']
@@ -124,6 +125,7 @@ export class ReplicaManager implements Replicas {
     const queries = new PartitionQueries(context, partitions)
     this.listOffset = queries.listOffset
     this.endOffsetForEpoch = queries.endOffsetForEpoch
+    this.ledLog = queries.ledLog
     this.activeProducers = queries.activeProducers
     this.transactionOf = queries.transactionOf
     this.deleteRecords = new RecordDeleter({ context, partitions, timeouts: timeouts.deleteRecords }).deleteRecords

@@ -5,6 +5,7 @@ import type {
   PartitionIndex,
   ProducerEpoch,
   ProducerId,
+  Result,
   TimestampMs,
   TopicId
 } from '@gregor/base'
@@ -167,6 +168,8 @@ export interface Replicas {
    * when that takes too long. This broker has deleted them then, and the others will.
    */
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
+  /** The log of a partition that this broker leads, or an error code. */
+  ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
   /** The producers that this broker's log knows, whether it leads or follows. */
   activeProducers(
     topicId: TopicId,
@@ -190,6 +193,26 @@ export interface Replicas {
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
   /** Calls the listener when this broker has become, or is no longer, the leader of a partition. */
   onLeadership(listener: (event: LeadershipEvent) => void): void
+}
+
+/** The log of a led partition, for a reader that stays: a share group. It is valid until its watchers are told that it is lost. */
+export interface LedLog {
+  readonly topic: string
+  /** That in which it was found. The leadership may go on in later epochs, if nobody else has led in between. */
+  readonly leaderEpoch: LeaderEpoch
+  readonly logStartOffset: Offset
+  readonly logEndOffset: Offset
+  readableEnd(readCommitted: boolean): Offset
+  bytesBetween(fromOffset: number, toOffset: number): number
+  watch(watcher: LogWatcher): void
+  unwatch(watcher: LogWatcher): void
+}
+
+export interface LogWatcher {
+  /** There may be more to read. */
+  moved(): void
+  /** This broker no longer leads the partition. */
+  lost(): void
 }
 
 /** This broker has become, or is no longer, the leader of a partition. */

@@ -5,6 +5,7 @@ import { httpMetrics } from '@gregor/http/metrics'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { rpcMetrics } from '@gregor/rpc'
+import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from './metrics/process-metrics.ts'
 
@@ -19,6 +20,7 @@ export const metricTables = [
   replicationMetrics,
   rpcMetrics,
   shareCoordinatorMetrics,
+  shareMetrics,
   tlsMetrics,
   transactionCoordinatorMetrics
 ] as const

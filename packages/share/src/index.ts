@@ -1,1 +1,11 @@
+export type { Refusal } from './core/acknowledgements.ts'
+export { shareMetrics } from './metrics/share-metrics.ts'
+export type { DeadLetterTopics } from './ports.ts'
 export type * from './reports.ts'
+export { SharePartitionManager } from './share-partition-manager.ts'
+export {
+  acknowledge as shareAcknowledge,
+  type AcknowledgeRequest,
+  fetch as shareFetch,
+  type PartitionAnswer
+} from './share-requests.ts'

@@ -35,8 +35,10 @@ export type RecordReport = RecordStatus & {
 
 /** What the leader of a partition knows of one share group. */
 export interface SharePartitionReport extends SharePartitionKey {
-  /** All records below it are done. */
+  /** All records below it are done; -1 = the state cannot be loaded. */
   readonly startOffset: number
+  /** The first record that the next fetch gets or looks at; `endOffset` if there is none. */
+  readonly readyOffset: number
   /** The end of what the group may read. */
   readonly endOffset: number
   /** Members that fetch from this partition. */

@@ -1,8 +1,8 @@
 import { asError, type BrokerId, type Clock, type Logger, type Scheduler, type Timer } from '@gregor/base'
-import { buildRecordBatch, errorInfo, ErrorCode } from '@gregor/protocol'
-import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { buildRecordBatch } from '@gregor/protocol'
 import type { TopicCreator } from '../metadata/topic-creator.ts'
 import type { BrokerPort, MetadataSource } from '../ports.ts'
+import { produceAsBroker } from '../produce/produce-as-broker.ts'
 import { brokerConnection } from '../requests/request-context.ts'
 
 export interface AuditTopicOptions {
@@ -30,9 +30,6 @@ const batchBytesMax = 500_000
 const againMs = 1000
 /** More lines than this do not wait: the log has them all. */
 const linesMax = 10_000
-const produceTimeoutMs = 10_000
-/** The first version that names topics by their ids. */
-const PRODUCE_VERSION = 13
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
 /** Writes the lines of the audit log to a topic, so that they are in one place and outlive the log files. */
@@ -115,20 +112,8 @@ export class AuditTopic {
     const partition = led.find(({ leader }) => leader === nodeId) ?? led[0]
     if (topic === undefined || partition === undefined) throw new Error('it has no leader')
     const records = buildRecordBatch({ records: lines.map((line) => ({ key: null, ...line })) })
-    const partitionData = [{ index: partition.partition, records }]
-    const { responses } = await brokers.ask(partition.leader, ProduceApi, {
-      version: PRODUCE_VERSION,
-      request: {
-        transactionalId: null,
-        acks: -1,
-        timeoutMs: produceTimeoutMs,
-        topicData: [{ topicId: topic.id, partitionData }]
-      },
-      deadlineMs: produceTimeoutMs
-    })
-    const [{ errorCode, errorMessage } = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }] =
-      responses.flatMap(({ partitionResponses }) => partitionResponses)
-    if (errorCode !== ErrorCode.NONE) throw new Error(errorMessage ?? errorInfo(errorCode).message)
+    const failure = await produceAsBroker(brokers, { topic, partition: partition.partition, records })
+    if (failure !== undefined) throw new Error(failure.errorMessage)
   }
 
   /** Once when it begins, and once when it is over. */

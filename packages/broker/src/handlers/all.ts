@@ -30,6 +30,7 @@ import {
   describeGroupsAccess,
   listGroupsAccess
 } from '../access/apis/group-descriptions.ts'
+import { shareRecordsAccess } from '../access/apis/share-records.ts'
 import {
   addOffsetsToTxnAccess,
   addPartitionsToTxnAccess,
@@ -102,6 +103,8 @@ import { getTelemetrySubscriptionsHandler } from './71-get-telemetry-subscriptio
 import { pushTelemetryHandler } from './72-push-telemetry.ts'
 import { listConfigResourcesHandler } from './74-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './75-describe-topic-partitions.ts'
+import { shareFetchHandler } from './78-share-fetch.ts'
+import { shareAcknowledgeHandler } from './79-share-acknowledge.ts'
 import { addRaftVoterHandler } from './80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from './81-remove-raft-voter.ts'
 
@@ -193,6 +196,8 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(pushTelemetryHandler, anyone()),
   row(listConfigResourcesHandler, onCluster(cluster.describeConfigs)),
   row(describeTopicPartitionsHandler, describeTopicPartitionsAccess),
+  row(shareFetchHandler, shareRecordsAccess()),
+  row(shareAcknowledgeHandler, shareRecordsAccess()),
   row(addRaftVoterHandler, onCluster(cluster.alter)),
   row(removeRaftVoterHandler, onCluster(cluster.alter))
 ]

@@ -25,6 +25,8 @@ export interface MemoryPlan {
   readonly replication: number
   /** The keys of a log that is being compacted. This comes on top of the others: it is seldom needed, and freed afterwards. */
   readonly compaction: number
+  /** Records of share groups that are not done. This comes on top too: few brokers have more than some thousand. */
+  readonly shareWindows: number
 }
 
 /**
@@ -42,7 +44,8 @@ export function planMemory(bytesMax: number): MemoryPlan {
     recentRecords: part(2),
     indexes: part(1),
     replication: part(1),
-    compaction: Math.floor(bytesMax / 8)
+    compaction: Math.floor(bytesMax / 8),
+    shareWindows: Math.floor(bytesMax / 4)
   }
 }
 

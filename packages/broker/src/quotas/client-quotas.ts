@@ -81,8 +81,12 @@ export class ClientQuotas {
   /** Counts the records that a client is about to get, unless it must wait before. Returns for how many milliseconds. */
   chargeFetch(asker: Asker, outcomes: readonly { readonly records: Buffer }[]): number {
     if (!this.fetched.isSet || !isClient(asker)) return 0
-    const bytes = outcomes.reduce((sum, { records }) => sum + records.length, 0)
-    return this.fetched.tryUse(clientOf(asker), bytes)
+    return this.fetched.tryUse(clientOf(asker), bytesOf(outcomes))
+  }
+
+  /** Counts records that a share group has locked for a client, which gets them in any case. Returns how long it waits afterwards. */
+  chargeAcquired(asker: Asker, outcomes: readonly { readonly records: Buffer }[]): number {
+    return this.fetched.isSet && isClient(asker) ? this.fetched.use(clientOf(asker), bytesOf(outcomes)) : 0
   }
 
   /** Counts a request. Returns how many milliseconds its client must wait. */
@@ -109,3 +113,6 @@ export class ClientQuotas {
     for (const limits of [this.fetched, this.produced, this.worked, this.mutated, this.connected]) limits.limit(quotas)
   }
 }
+
+const bytesOf = (outcomes: readonly { readonly records: Buffer }[]): number =>
+  outcomes.reduce((sum, { records }) => sum + records.length, 0)

@@ -221,7 +221,12 @@ function encode({ served: { api }, header }: Call, message: unknown): ResponseFr
 }
 
 /** Requests that wait for no others. */
-const RECORD_KEYS: ReadonlySet<number> = new Set([ApiKey.Produce, ApiKey.Fetch])
+const RECORD_KEYS: ReadonlySet<number> = new Set([
+  ApiKey.Produce,
+  ApiKey.Fetch,
+  ApiKey.ShareFetch,
+  ApiKey.ShareAcknowledge
+])
 
 interface Call {
   readonly served: ServedApi

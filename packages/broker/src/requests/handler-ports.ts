@@ -1,5 +1,6 @@
 import type { BrokerId } from '@gregor/base'
 import type { BrokerConfig } from '@gregor/config'
+import type { SharePartitionManager } from '@gregor/share'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { liveSettings } from '../configs/live-settings.ts'
 import { registerFetchSessionGauges } from '../fetch/fetch-session-gauges.ts'
@@ -28,6 +29,7 @@ export interface HandlerPortOptions {
   readonly unreachableBrokers: UnreachableBrokers
   readonly quotas: ClientQuotas
   readonly audit: AuditLog
+  readonly shares: SharePartitionManager
   readonly advertisedApis: readonly AdvertisedApi[]
 }
 
@@ -35,7 +37,7 @@ export interface HandlerPortOptions {
 export type HandlerPorts = ReturnType<typeof createHandlerPorts>
 
 export function createHandlerPorts(options: HandlerPortOptions) {
-  const { nodeId, config, ports, unreachableBrokers, quotas, audit, advertisedApis } = options
+  const { nodeId, config, ports, unreachableBrokers, quotas, audit, shares, advertisedApis } = options
   const { values } = config
   const timeoutMsMax = values['request.timeout.ms']
   const software = new ClientSoftwareNames()
@@ -56,6 +58,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     unreachableBrokers,
     quotas,
     audit,
+    shares,
     recentlyFenced: new RecentlyFenced(ports),
     startingBrokers: new StartingBrokers({ ...ports, nodeId }),
     topicCreator: createTopicCreator({ ...ports, settings: values, audit }),

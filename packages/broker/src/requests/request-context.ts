@@ -32,7 +32,7 @@ export interface RequestContext {
   /** Empty when the client gave none. */
   readonly clientId: string
   /**
-   * Calls `task` when the connection closes before this request is answered, so that the handler stops waiting. Returns a
+   * Calls `task` when the connection closes, so that the handler stops waiting, or ends what belongs to the connection. Returns a
    * function that cancels this.
    */
   readonly onGone: (task: () => void) => () => void

@@ -1,4 +1,4 @@
-import { LeaderEpoch, Offset, ProducerEpoch, ProducerId, TimestampMs, type Scheduler } from '@gregor/base'
+import { err, LeaderEpoch, Offset, ProducerEpoch, ProducerId, TimestampMs, type Scheduler } from '@gregor/base'
 import {
   attributesOf,
   ErrorCode,
@@ -56,6 +56,9 @@ export class FakeReplicas implements Replicas {
   constructor(scheduler?: Scheduler) {
     this.scheduler = scheduler
   }
+
+  /** Share groups are tested with a log of their own. */
+  readonly ledLog: Replicas['ledLog'] = () => err(ErrorCode.NOT_LEADER_OR_FOLLOWER)
 
   postpone(entry: AppendEntry): void {
     this.postponed.push(entry)

@@ -17,6 +17,7 @@ import { liveSettings } from '../../src/configs/live-settings.ts'
 import { LogLimiter } from '../../src/network/log-limiter.ts'
 import { createBrokerMemory, planMemory } from '../../src/memory/broker-memory.ts'
 import { RequestMetrics } from '../../src/requests/request-metrics.ts'
+import { createShares } from '../../src/share/create-shares.ts'
 import type { BrokerPorts, LogDirDescription } from '../../src/ports.ts'
 import { ApiRegistry } from '../../src/requests/api-registry.ts'
 import { ClientQuotas } from '../../src/quotas/client-quotas.ts'
@@ -169,7 +170,8 @@ export class Harness {
     const quotas = new ClientQuotas({ ...ports, settings: config.values })
     this.quotas = quotas
     const audit = new AuditLog({ ...ports, clock: this.time })
-    this.registry = createApiRegistry({ nodeId: BrokerId(1), config, ports, unreachableBrokers, quotas, audit })
+    const shares = createShares({ nodeId: BrokerId(1), config, ports })
+    this.registry = createApiRegistry({ nodeId: BrokerId(1), config, ports, unreachableBrokers, quotas, audit, shares })
     const settings = liveSettings({ nodeId: BrokerId(1), config, metadata: this.cluster })
     const accessPorts = { ...ports, settings }
     const authorizer = createAuthorizer({ config, ports: accessPorts, audit })

@@ -1,4 +1,4 @@
-import { NO_EPOCH, Offset, TimestampMs, type LeaderEpoch } from '@gregor/base'
+import { err, NO_EPOCH, Offset, ok, TimestampMs, type LeaderEpoch } from '@gregor/base'
 import type { TimestampedOffset } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
@@ -11,6 +11,7 @@ import {
   type Replicas
 } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
+import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
@@ -43,6 +44,11 @@ export class PartitionQueries {
     const led = this.#partitions.findLed(topicId, partition, epochs.currentLeaderEpoch)
     if (!led.ok) return { errorCode: led.errorCode, leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }
     return { errorCode: ErrorCode.NONE, ...epochEnd(led, epochs.leaderEpoch) }
+  }
+
+  readonly ledLog: Replicas['ledLog'] = (topicId, partition) => {
+    const led = this.#partitions.findLed(topicId, partition, NO_EPOCH)
+    return led.ok ? ok(ledLogOf(led)) : err(led.errorCode)
   }
 
   readonly activeProducers: Replicas['activeProducers'] = (topicId, partition) => {

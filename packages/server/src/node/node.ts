@@ -61,6 +61,7 @@ export interface RunningNode {
   readonly transactions: TransactionCoordinator
   readonly shareStates: ShareStates
   readonly logs: LogManager
+  readonly shares: KafkaBroker['shares']
   /** What HTTP routes get of this node. The first call loads their code. */
   readonly http: LazyHttp['node']
   readonly serveHttp: LazyHttp['serve']
@@ -248,7 +249,7 @@ class Node {
 
   get parts(): Pick<
     RunningNode,
-    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'http' | 'serveHttp'
+    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'shares' | 'http' | 'serveHttp'
   > {
     return {
       controller: this.#controller!,
@@ -256,6 +257,7 @@ class Node {
       groups: this.#groups!,
       transactions: this.#transactions!,
       shareStates: this.#shareStates!,
+      shares: this.#broker!.shares,
       http: this.#http.node,
       serveHttp: this.#http.serve
     }

@@ -1,0 +1,74 @@
+import { type BrokerId, groupBy, NO_BROKER, PartitionIndex, TopicId } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { ShareAcknowledgeRequest } from '@gregor/protocol/messages/share-acknowledge'
+import type { LeaderHint } from '@gregor/replication'
+import type { AcknowledgeRequest, PartitionAnswer } from '@gregor/share'
+import { hintedEndpoints, type NodeEndpoint } from '../metadata/endpoints.ts'
+import type { MetadataSource } from '../ports.ts'
+import type { RequestContext } from '../requests/request-context.ts'
+
+export interface ShareMessagePorts {
+  readonly nodeId: BrokerId
+  readonly metadata: MetadataSource
+}
+
+const NO_LEADER = { leaderId: -1, leaderEpoch: -1 }
+
+/** What ShareFetch and ShareAcknowledge have in common. */
+export function readShareRequest(
+  { metadata }: ShareMessagePorts,
+  request: ShareAcknowledgeRequest,
+  { connection, clientId, onGone, mayUseTopic }: RequestContext
+): AcknowledgeRequest {
+  return {
+    groupId: request.groupId ?? '',
+    holder: { memberId: request.memberId ?? '', clientId, host: connection.remoteAddress },
+    onGone,
+    epoch: request.shareSessionEpoch,
+    isRenewAck: request.isRenewAck,
+    partitions: request.topics.flatMap(({ topicId, partitions }) =>
+      partitions.map(({ partitionIndex, acknowledgementBatches }) => ({
+        topicId: TopicId(topicId),
+        partition: PartitionIndex(partitionIndex),
+        acknowledgementBatches
+      }))
+    ),
+    refusalOf: ({ topicId }) => {
+      if (mayUseTopic === undefined) return undefined
+      const name = metadata.image.topics.get(topicId)?.name
+      // It may appear while the fetch waits.
+      if (name === undefined)
+        return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: `No topic has the id ${topicId}` }
+      if (mayUseTopic(name)) return undefined
+      return {
+        errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+        errorMessage: `${connection.principal} needs the right Read on the topic with the id ${topicId}`
+      }
+    }
+  }
+}
+
+/** The answers by their topics. A client that has asked the wrong broker is told the leader (KIP-951). */
+export function shareResponses<Data>(
+  { nodeId, metadata: { image } }: ShareMessagePorts,
+  { answers, listener }: { readonly answers: readonly PartitionAnswer[]; readonly listener: string },
+  dataOf: (answer: PartitionAnswer, currentLeader: { readonly leaderId: number; readonly leaderEpoch: number }) => Data
+): { responses: { topicId: string; partitions: Data[] }[]; nodeEndpoints: NodeEndpoint[] } {
+  const hints: LeaderHint[] = []
+  const leaderOf = ({ topicId, partition, leaderEpoch, fetchRefusal, acknowledgeRefusal }: PartitionAnswer) => {
+    const isMisdirected = [fetchRefusal, acknowledgeRefusal].some(
+      (refusal) => refusal?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
+    )
+    if (!isMisdirected) return leaderEpoch === undefined ? NO_LEADER : { leaderId: nodeId, leaderEpoch }
+    const known = image.partition(topicId, partition)
+    if (known === undefined || known.leader === NO_BROKER || known.leader === nodeId) return NO_LEADER
+    const hint = { leaderId: known.leader, leaderEpoch: known.leaderEpoch }
+    hints.push(hint)
+    return hint
+  }
+  const responses = [...groupBy(answers, ({ topicId }) => topicId)].map(([topicId, ofTopic]) => ({
+    topicId,
+    partitions: ofTopic.map((answer) => dataOf(answer, leaderOf(answer)))
+  }))
+  return { responses, nodeEndpoints: hintedEndpoints(image, hints, listener) }
+}

@@ -1,0 +1,22 @@
+import { Offset } from '@gregor/base'
+import type { Led } from '../hosted-partitions.ts'
+import type { LedLog } from '../types.ts'
+import { readableEnd } from './fetch-entry.ts'
+
+/** The bounds of a log, as they are whenever they are asked for. */
+export function ledLogOf({ partition, leader, log }: Led): LedLog {
+  return {
+    topic: partition.identity.topic,
+    leaderEpoch: leader.leaderEpoch,
+    get logStartOffset() {
+      return log.logStartOffset
+    },
+    get logEndOffset() {
+      return log.logEndOffset
+    },
+    readableEnd: (readCommitted) => readableEnd(log, readCommitted),
+    bytesBetween: (from, to) => log.bytesBetween(Offset(Math.max(from, log.logStartOffset)), Offset(to)),
+    watch: (watcher) => partition.watch(watcher),
+    unwatch: (watcher) => partition.fetches.delete(watcher)
+  }
+}

@@ -1,0 +1,72 @@
+import { err, ok, type Result } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import { type OffsetRange, sizeOf } from './record-range.ts'
+
+/** KIP-932, and KIP-1222 for renew. */
+export const AcknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+
+/** As in a request: one type for all offsets, or one for each. */
+export interface AcknowledgementBatch extends OffsetRange {
+  readonly acknowledgeTypes: ArrayLike<number>
+}
+
+export interface Acknowledgement extends OffsetRange {
+  readonly type: number
+}
+
+export interface Refusal {
+  readonly errorCode: number
+  readonly errorMessage: string
+}
+
+/** The acknowledgements of one partition, in order and with one type each. `mayRenew`: the request has IsRenewAck. */
+export function readAcknowledgements(
+  batches: readonly AcknowledgementBatch[],
+  mayRenew: boolean
+): Result<readonly Acknowledgement[], Refusal> {
+  const read: Acknowledgement[] = []
+  for (const batch of batches) {
+    const refusal = checkBatch(batch, read.at(-1)?.lastOffset ?? -1)
+    if (refusal !== undefined) return err(refusal)
+    for (const acknowledgement of byType(batch)) {
+      const { type } = acknowledgement
+      if (type < AcknowledgeType.gap || type > AcknowledgeType.renew) {
+        return err(invalid(`The acknowledge type ${type} does not exist`))
+      }
+      if (type === AcknowledgeType.renew && !mayRenew) return err(invalid('A request that renews must set IsRenewAck'))
+      read.push(acknowledgement)
+    }
+  }
+  return ok(read)
+}
+
+function checkBatch(batch: AcknowledgementBatch, lastBefore: number): Refusal | undefined {
+  const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
+  const offsets = `${firstOffset} to ${lastOffset}`
+  if (firstOffset < 0 || lastOffset < firstOffset || !Number.isSafeInteger(lastOffset)) {
+    return invalid(`There are no offsets ${offsets}`)
+  }
+  if (firstOffset < lastBefore)
+    return invalid('Acknowledgements must be in the order of their offsets, without overlaps')
+  if (firstOffset === lastBefore) {
+    return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage: `Offset ${firstOffset} is acknowledged twice` }
+  }
+  if (types.length === 1 || types.length === sizeOf(batch)) return undefined
+  return invalid(`The offsets ${offsets} need one acknowledge type, or one each, but have ${types.length}`)
+}
+
+function* byType({
+  firstOffset,
+  lastOffset,
+  acknowledgeTypes: types
+}: AcknowledgementBatch): Generator<Acknowledgement> {
+  let from = 0
+  for (let at = 1; at < types.length; at++) {
+    if (types[at] === types[from]) continue
+    yield { firstOffset: firstOffset + from, lastOffset: firstOffset + at - 1, type: types[from]! }
+    from = at
+  }
+  yield { firstOffset: firstOffset + from, lastOffset, type: types[from]! }
+}
+
+export const invalid = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })

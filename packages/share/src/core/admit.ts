@@ -1,0 +1,79 @@
+import type { BatchHeader } from '@gregor/protocol'
+import type { Now } from './now.ts'
+import { RecordRange } from './record-range.ts'
+import { inspectBatch, type RecordTraits } from './record-traits.ts'
+import type { ShareState } from './share-state.ts'
+
+/** Records of one batch that are taken in at a time. The rest of the batch is read again. */
+const RECORDS_MAX = 10_000
+
+/** Stands for the keys of a batch that cannot be read. No hash has this value. */
+const UNKNOWN_KEY = -1
+
+/** Whether records with unknown keys are open. Any later record could have one of these keys. */
+export const waitsForUnknownKeys = ({ window }: ShareState): boolean => window.keys.oldest(UNKNOWN_KEY) !== undefined
+
+/** Takes the unread records of a batch into the window. Returns the bytes that it looked at. */
+export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeader, now: Now): number {
+  const { config } = state.rules
+  const keys = config['share.ordering'] === 'key'
+  const times = config['share.time.headers.enable']
+  const { traits, bytes } = inspectBatch(records, batch, {
+    keys,
+    times,
+    fromOffset: state.position.offset,
+    recordsMax: RECORDS_MAX
+  })
+  if (traits === 'unreadable' && keys) admitUnknownKeys(state, batch.lastOffset, now)
+  else if (typeof traits === 'string') admitPlain(state, batch.lastOffset)
+  else admitRecords(state, traits, traits.length < RECORDS_MAX ? batch.lastOffset : undefined, now)
+  return bytes
+}
+
+function admitPlain({ position, window }: ShareState, upToOffset: number): void {
+  while (position.offset <= upToOffset) {
+    const lastOffset = Math.min(upToOffset, position.lastAlike)
+    window.move(new RecordRange(position.offset, lastOffset, position.deliveryCount), 'available')
+    position.advance(lastOffset + 1)
+  }
+}
+
+/** They are delivered one by one, after all earlier records. */
+function admitUnknownKeys(state: ShareState, lastOffset: number, now: Now): void {
+  const { position, window } = state
+  if (!window.keys.isEmpty) return
+  for (let left = RECORDS_MAX; left > 0 && position.offset <= lastOffset; left--) {
+    const traits = { offset: position.offset, key: UNKNOWN_KEY, deliverWallMs: undefined, expiresWallMs: undefined }
+    admitRecord(state, traits, now)
+  }
+}
+
+/** `batchEnd`: the last offset of the batch, if these are its last records. */
+function admitRecords(
+  state: ShareState,
+  records: readonly RecordTraits[],
+  batchEnd: number | undefined,
+  now: Now
+): void {
+  const { position } = state
+  const skipTo = (offset: number): void => {
+    if (offset > position.offset) state.skip({ firstOffset: position.offset, lastOffset: offset - 1 })
+  }
+  for (const record of records) {
+    skipTo(record.offset)
+    if (record.offset === position.offset) admitRecord(state, record, now)
+  }
+  if (batchEnd !== undefined) skipTo(batchEnd + 1)
+}
+
+function admitRecord({ position, window }: ShareState, traits: RecordTraits, now: Now): void {
+  const { offset, key, deliverWallMs = 0, expiresWallMs } = traits
+  const range = new RecordRange(offset, offset, position.deliveryCount)
+  range.expiresWallMs = expiresWallMs
+  position.advance(offset + 1)
+  if (key !== undefined) window.keys.add(range, key)
+  const dueWallMs = Math.min(deliverWallMs, expiresWallMs ?? Infinity)
+  if (dueWallMs <= now.wallMs) return window.offer(range)
+  window.move(range, 'scheduled')
+  window.scheduled.add(range, dueWallMs)
+}

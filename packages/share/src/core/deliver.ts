@@ -1,0 +1,106 @@
+import { type BatchHeader, batchesOf, isControl, isTransactional } from '@gregor/protocol'
+import type { FetchOutcome } from '@gregor/replication'
+import type { SharePartitionReport } from '../reports.ts'
+import { admitBatch, waitsForUnknownKeys } from './admit.ts'
+import type { AcquiredRange, Delivery } from './delivery.ts'
+import type { Now } from './now.ts'
+import type { ShareState } from './share-state.ts'
+
+/** What a delivery gets of one partition. */
+export interface Delivered {
+  /** Runs of whole batches. Each batch has acquired records, and the client skips the others. */
+  readonly batches: Buffer[]
+  readonly acquired: AcquiredRange[]
+  bytes: number
+  /** Of its last batch; -1 = it has none. */
+  lastOffset: number
+}
+
+/** A read of the log. */
+export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
+  readonly fetchOffset: number
+}
+
+/** Uncompressed bytes that one step looks at, unless a single batch has more. */
+const INSPECTED_BYTES_MAX = 1024 * 1024
+
+/** Why the leader reads no new records. `lacksMemory`: the windows of this broker have used their share. */
+export function stallOf(state: ShareState, lacksMemory: boolean): SharePartitionReport['stall'] {
+  const { window, rules } = state
+  if (state.locksLeft <= 0) return 'locks'
+  if (window.waitingRecords > rules.waitingRecordsMax || waitsForUnknownKeys(state)) return 'waiting-records'
+  return lacksMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
+}
+
+/** Where a fetch reads; undefined = it would get nothing. */
+export function fetchOffsetOf(state: ShareState, endOffset: number, lacksMemory: boolean): number | undefined {
+  if (state.locksLeft <= 0) return undefined
+  const offset = state.window.available.first?.firstOffset
+  if (offset === undefined && stallOf(state, lacksMemory) !== undefined) return undefined
+  const fetchOffset = offset ?? state.position.offset
+  return fetchOffset < endOffset ? fetchOffset : undefined
+}
+
+/** Acquires records of a read, batch by batch, and adds them to `delivered`. */
+export function deliver(
+  state: ShareState,
+  read: Read,
+  to: { readonly delivery: Delivery; readonly delivered: Delivered; readonly now: Now; readonly lacksMemory: boolean }
+): void {
+  const { delivery, delivered, now } = to
+  const take = { delivery, lock: state.newLock(delivery, now), acquired: delivered.acquired }
+  // Records may have become available below the read while it was under way. The next read begins there.
+  if ((state.window.available.first?.firstOffset ?? Infinity) < read.fetchOffset) return
+  const runs = new BatchRuns(read.records, delivered)
+  let inspectedBytes = 0
+  let nextOffset = read.fetchOffset
+  for (const batch of batchesOf(read.records)) {
+    const isUnread = batch.lastOffset >= state.position.offset
+    const isForMembers = !isControl(batch.attributes) && batch.count > 0 && !isAborted(batch, read)
+    const firstWanted = isForMembers ? batch.baseOffset : batch.lastOffset + 1
+    if (firstWanted > nextOffset) state.skip({ firstOffset: nextOffset, lastOffset: firstWanted - 1 })
+    nextOffset = batch.lastOffset + 1
+    if (!isForMembers) continue
+    if (isUnread && stallOf(state, to.lacksMemory) === undefined)
+      inspectedBytes += admitBatch(state, read.records, batch, now)
+    const before = take.lock.records
+    const goesOn = state.acquire(batch.lastOffset, take)
+    if (take.lock.records > before) runs.add(batch)
+    if (!goesOn || state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) break
+  }
+  runs.end()
+}
+
+function isAborted({ attributes, producerId, baseOffset }: BatchHeader, { aborted }: Read): boolean {
+  if (aborted === undefined || !isTransactional(attributes)) return false
+  return aborted.some(
+    (one) => one.producerId === producerId && one.firstOffset <= baseOffset && baseOffset <= one.lastOffset
+  )
+}
+
+/** Cuts batches out of a read without copying. Neighbors stay one piece. */
+class BatchRuns {
+  readonly #records: Buffer
+  readonly #delivered: Delivered
+  #start = 0
+  #end = 0
+
+  constructor(records: Buffer, delivered: Delivered) {
+    this.#records = records
+    this.#delivered = delivered
+  }
+
+  add({ position, sizeBytes, lastOffset }: BatchHeader): void {
+    this.#delivered.bytes += sizeBytes
+    this.#delivered.lastOffset = lastOffset
+    if (position > this.#end) {
+      this.end()
+      this.#start = position
+    }
+    this.#end = position + sizeBytes
+  }
+
+  end(): void {
+    if (this.#end > this.#start) this.#delivered.batches.push(this.#records.subarray(this.#start, this.#end))
+  }
+}

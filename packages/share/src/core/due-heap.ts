@@ -1,0 +1,57 @@
+/** Items by the time at which they are due. The times have an array of their own, where a number needs no object. */
+export class DueHeap<Item> {
+  #times: number[] = []
+  #items: Item[] = []
+
+  /** Infinity = it is empty. */
+  get nextMs(): number {
+    return this.#times[0] ?? Infinity
+  }
+
+  add(item: Item, dueMs: number): void {
+    let at = this.#items.length
+    while (at > 0) {
+      const parent = (at - 1) >>> 1
+      if (this.#times[parent]! <= dueMs) break
+      this.#put(at, this.#items[parent]!, this.#times[parent]!)
+      at = parent
+    }
+    this.#put(at, item, dueMs)
+  }
+
+  /** Removes the earliest item, if it is due. */
+  takeDue(nowMs: number): Item | undefined {
+    if (this.nextMs > nowMs) return undefined
+    const due = this.#items[0]
+    const item = this.#items.pop()!
+    const dueMs = this.#times.pop()!
+    const { length } = this.#items
+    let at = 0
+    for (let child = 1; child < length; child = 2 * at + 1) {
+      if (child + 1 < length && this.#times[child + 1]! < this.#times[child]!) child++
+      if (dueMs <= this.#times[child]!) break
+      this.#put(at, this.#items[child]!, this.#times[child]!)
+      at = child
+    }
+    if (length > 0) this.#put(at, item, dueMs)
+    return due
+  }
+
+  /** Looks at all items. */
+  dueMsOf(item: Item): number | undefined {
+    return this.#times[this.#items.indexOf(item)]
+  }
+
+  /** Looks at all items. */
+  keep(isKept: (item: Item) => boolean): void {
+    const [times, items] = [this.#times, this.#items]
+    this.#times = []
+    this.#items = []
+    for (const [at, item] of items.entries()) if (isKept(item)) this.add(item, times[at]!)
+  }
+
+  #put(at: number, item: Item, dueMs: number): void {
+    this.#items[at] = item
+    this.#times[at] = dueMs
+  }
+}

@@ -1,0 +1,99 @@
+import {
+  BATCH_HEADER_BYTES,
+  type BatchHeader,
+  headerOf,
+  openRecords,
+  ProtocolError,
+  type Reader,
+  skimRecord
+} from '@gregor/protocol'
+
+/** What decides when a record may be delivered. */
+export interface RecordTraits {
+  readonly offset: number
+  /** The hash of its key; undefined = it has none, or the group does not order by it. */
+  readonly key: number | undefined
+  readonly deliverWallMs: number | undefined
+  readonly expiresWallMs: number | undefined
+}
+
+export interface Wanted {
+  readonly keys: boolean
+  readonly times: boolean
+}
+
+export interface Inspection {
+  /** In order; plain = no record has a trait. */
+  readonly traits: readonly RecordTraits[] | 'plain' | 'unreadable'
+  /** Bytes that were looked at, as a measure of the work. */
+  readonly bytes: number
+}
+
+/** A batch is decompressed on the event loop, which this holds up for some tens of milliseconds at worst. */
+export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
+
+const DELIVER_AT = Buffer.from('deliver-at')
+const EXPIRES_AT = Buffer.from('expires-at')
+/** A number of milliseconds, or ISO 8601 with a zone. */
+const TIME_BYTES_MAX = 40
+
+/**
+ * The traits of up to `recordsMax` records of a batch, from `fromOffset` on. Unless keys are wanted, records are decoded only where
+ * a search of the bytes finds the name of a header.
+ */
+export function inspectBatch(
+  records: Buffer,
+  batch: BatchHeader,
+  wanted: Wanted & { readonly fromOffset: number; readonly recordsMax: number }
+): Inspection {
+  if (!wanted.keys && !wanted.times) return { traits: 'plain', bytes: 0 }
+  try {
+    const reader = openRecords(records, batch, Math.max(UNPACKED_BYTES_MAX, batch.sizeBytes - BATCH_HEADER_BYTES))
+    const { buffer } = reader
+    const times = wanted.times && (buffer.includes(DELIVER_AT) || buffer.includes(EXPIRES_AT))
+    const traits = wanted.keys || times ? traitsOf(reader, batch, { ...wanted, times }) : 'plain'
+    return { traits, bytes: buffer.length }
+  } catch (error) {
+    if (error instanceof ProtocolError) return { traits: 'unreadable', bytes: UNPACKED_BYTES_MAX }
+    throw error
+  }
+}
+
+function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof inspectBatch>[2]): RecordTraits[] {
+  const { buffer } = reader
+  const traits: RecordTraits[] = []
+  for (let left = batch.count; left > 0 && traits.length < wanted.recordsMax; left--) {
+    const record = skimRecord(reader)
+    const offset = batch.baseOffset + record.offsetDelta
+    // The producer chose the difference, and nobody may have checked it.
+    if (offset < wanted.fromOffset || offset > batch.lastOffset) continue
+    traits.push({
+      offset,
+      key: wanted.keys && record.keyBytes >= 0 ? hashOf(buffer, record.keyStart, record.keyBytes) : undefined,
+      deliverWallMs: wanted.times ? timeOf(headerOf(buffer, record, DELIVER_AT)) : undefined,
+      expiresWallMs: wanted.times ? timeOf(headerOf(buffer, record, EXPIRES_AT)) : undefined
+    })
+  }
+  return traits
+}
+
+/** Undefined for what is no time: such a header has no effect. */
+function timeOf(header: Buffer | undefined): number | undefined {
+  if (header === undefined || header.length > TIME_BYTES_MAX) return undefined
+  const text = header.toString('latin1').trim()
+  if (/^\d{1,15}(?:\.\d+)?$/.test(text)) return Number(text)
+  const wallMs = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d)$/.test(text) ? Date.parse(text) : Number.NaN
+  return Number.isNaN(wallMs) ? undefined : wallMs
+}
+
+/** 53 bits, from two multiplicative hashes. Keys with the same hash only wait for each other. */
+function hashOf(bytes: Buffer, start: number, length: number): number {
+  let low = 0x81_1c_9d_c5
+  let high = length
+  for (let at = start; at < start + length; at++) {
+    low = Math.imul(low ^ bytes[at]!, 0x01_00_01_93)
+    high = Math.imul(high + bytes[at]! + 1, 0x9e_37_79_b1)
+    high ^= high >>> 15
+  }
+  return (high >>> 11) * 2 ** 32 + (low >>> 0)
+}

@@ -1,0 +1,114 @@
+import { DueHeap } from './due-heap.ts'
+import { KeyOrder } from './key-order.ts'
+import type { Now } from './now.ts'
+import { RangeList } from './range-list.ts'
+import { type OffsetRange, type RangeState, RecordRange, sizeOf } from './record-range.ts'
+
+/**
+ * The records of a share partition that the leader has read and that are not done, and what each waits for. A record that is done
+ * takes no room, so a slow one holds up nothing behind it.
+ */
+export class RecordWindow {
+  readonly open = new RangeList()
+  readonly available = new RangeList()
+  readonly acquired = new RangeList()
+  readonly archiving = new RangeList()
+  readonly keys = new KeyOrder()
+  /** By the wall clock. */
+  readonly scheduled = new DueHeap<RecordRange>()
+  /** By the monotonic clock. */
+  readonly backoff = new DueHeap<RecordRange>()
+  /** Numbers of records. */
+  readonly counts: Record<Exclude<RangeState, 'done'>, number> = {
+    available: 0,
+    acquired: 0,
+    saving: 0,
+    scheduled: 0,
+    backoff: 0,
+    blocked: 0,
+    archiving: 0
+  }
+
+  /** Records that are neither held nor ready. */
+  get waitingRecords(): number {
+    const { saving, scheduled, backoff, blocked, archiving } = this.counts
+    return saving + scheduled + backoff + blocked + archiving
+  }
+
+  get openRecords(): number {
+    return this.waitingRecords + this.counts.available + this.counts.acquired
+  }
+
+  /** Nothing else changes the state of a range. A new range is done until its first move. */
+  move(range: RecordRange, state: RangeState): void {
+    if (range.state === 'done') this.open.add(range)
+    else this.counts[range.state] -= sizeOf(range)
+    this.#listOf(range.state)?.delete(range)
+    range.state = state
+    this.#listOf(state)?.add(range)
+    if (state === 'done') this.open.delete(range)
+    else this.counts[state] += sizeOf(range)
+  }
+
+  /** The range waits for no time any more. */
+  offer(range: RecordRange): void {
+    const isBlocked = range.key !== undefined && this.keys.oldest(range.key) !== range
+    this.move(range, isBlocked ? 'blocked' : 'available')
+  }
+
+  /** The next record of its key may be delivered. */
+  endTurn(range: RecordRange): void {
+    const next = this.keys.remove(range)
+    if (next?.state === 'blocked') this.move(next, 'available')
+  }
+
+  /** Offers up to `rangesMax` ranges whose time has come. */
+  offerDue(now: Now, rangesMax: number): void {
+    for (let left = rangesMax; left > 0; left--) {
+      const range = this.scheduled.takeDue(now.wallMs) ?? this.backoff.takeDue(now.monotonicMs)
+      if (range === undefined) return
+      this.offer(range)
+    }
+  }
+
+  /** The part of a range that lies within `bounds`, as a range of its own. Not for ranges that wait for a time or a save. */
+  carve(range: RecordRange, bounds: OffsetRange): RecordRange {
+    const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
+    if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)
+    return part
+  }
+
+  /** Forgets the records below an offset, whatever their state. */
+  dropBelow(offset: number): void {
+    const waitedForTime = this.counts.scheduled + this.counts.backoff
+    for (const range of this.open.between(0, offset - 1)) {
+      if (range.lastOffset < offset) {
+        this.move(range, 'done')
+        this.endTurn(range)
+      } else if (range.state !== 'done') {
+        this.counts[range.state] -= offset - range.firstOffset
+        range.firstOffset = offset
+      }
+    }
+    if (this.counts.scheduled + this.counts.backoff === waitedForTime) return
+    for (const heap of [this.scheduled, this.backoff]) heap.keep(({ state }) => state !== 'done')
+  }
+
+  /** Returns the part from `offset` on. */
+  #split(range: RecordRange, offset: number): RecordRange {
+    const rest = new RecordRange(offset, range.lastOffset, range.deliveryCount)
+    rest.state = range.state
+    rest.lock = range.lock
+    rest.expiresWallMs = range.expiresWallMs
+    range.lastOffset = offset - 1
+    this.open.add(rest)
+    this.#listOf(rest.state)?.add(rest)
+    return rest
+  }
+
+  #listOf(state: RangeState): RangeList | undefined {
+    if (state === 'available') return this.available
+    if (state === 'acquired') return this.acquired
+    return state === 'archiving' ? this.archiving : undefined
+  }
+}

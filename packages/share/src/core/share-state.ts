@@ -1,0 +1,315 @@
+import { DeliveryState, type SavedState, type StateChange } from '@gregor/coordinator'
+import { ErrorCode } from '@gregor/protocol'
+import { AcknowledgeType, type Acknowledgement, type Refusal } from './acknowledgements.ts'
+import type { AcquiredRange, Delivery } from './delivery.ts'
+import type { Now } from './now.ts'
+import { ReadPosition } from './read-position.ts'
+import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range.ts'
+import { RecordWindow } from './record-window.ts'
+import { backoffMs, recordsPerTry } from './retry-rules.ts'
+import type { GroupRules } from './rules.ts'
+import { UnsavedChanges } from './unsaved-changes.ts'
+
+/** Why a record is given up. */
+export type Cause = 'rejected' | 'delivery-limit' | 'expired'
+
+export interface DeadRange extends AcquiredRange {
+  readonly cause: Cause
+}
+
+/** Counts what happens to records, for metrics. */
+export interface ShareObserver {
+  timedOut(records: number): void
+  lastTry(records: number): void
+  givenUp(cause: Cause, records: number): void
+}
+
+/** A write to the share coordinator. */
+export interface Save {
+  readonly changes: UnsavedChanges
+  readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
+}
+
+/** Ranges that one step offers, so that 100,000 which are due together do not stop the broker. */
+const DUE_RANGES_MAX = 2000
+
+/**
+ * The states of the records of one partition in one share group (KIP-932).
+ *
+ * Only changes that end a lock are saved, and none is ever undone. What follows from such a change waits until it is saved: the
+ * next try, the next record of the key, the dead letter. So a new leader has missed one delivery of a record at most.
+ */
+export class ShareState {
+  rules: GroupRules
+  readonly window = new RecordWindow()
+  readonly position: ReadPosition
+  readonly #observer: ShareObserver
+  readonly #causes = new WeakMap<RecordRange, Cause>()
+  #unsaved = new UnsavedChanges()
+  #savedStartOffset: number
+  #logStartOffset = 0
+  /** No lock ends earlier. */
+  #lockEndMs = Infinity
+
+  /** `startOffset` is the saved one, or that which was chosen since none is saved. */
+  constructor(options: {
+    readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches'>
+    readonly startOffset: number
+    readonly rules: GroupRules
+    readonly observer: ShareObserver
+  }) {
+    const { saved, rules } = options
+    this.rules = rules
+    this.#observer = options.observer
+    this.#savedStartOffset = saved.startOffset
+    this.position = new ReadPosition(options.startOffset, saved.stateBatches)
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of saved.stateBatches) {
+      if (deliveryState !== DeliveryState.archiving) continue
+      this.window.move(new RecordRange(firstOffset, lastOffset, deliveryCount), 'archiving')
+    }
+  }
+
+  /** The share-partition start offset (SPSO): all records below it are done. */
+  get startOffset(): number {
+    return Math.min(this.window.open.first?.firstOffset ?? Infinity, this.position.offset)
+  }
+
+  get logStartOffset(): number {
+    return this.#logStartOffset
+  }
+
+  get locksLeft(): number {
+    return this.rules.config['share.partition.max.record.locks'] - this.window.counts.acquired
+  }
+
+  // --- time
+
+  /** Ends the locks and waits whose time has come, and forgets what the log has deleted. */
+  advance(now: Now, logStartOffset: number): void {
+    if (logStartOffset > this.#logStartOffset) {
+      this.#logStartOffset = logStartOffset
+      this.window.dropBelow(logStartOffset)
+      this.position.advance(logStartOffset)
+    }
+    if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
+    this.window.offerDue(now, DUE_RANGES_MAX)
+  }
+
+  /** How long `advance` has nothing to do. */
+  idleMs({ monotonicMs, wallMs }: Now): number {
+    const { backoff, scheduled } = this.window
+    return Math.min(Math.min(this.#lockEndMs, backoff.nextMs) - monotonicMs, scheduled.nextMs - wallMs)
+  }
+
+  #expireLocks({ monotonicMs }: Now): void {
+    this.#lockEndMs = Infinity
+    for (const range of this.window.acquired.toArray()) {
+      const { endMs } = range.lock!
+      if (endMs > monotonicMs) {
+        this.#lockEndMs = Math.min(this.#lockEndMs, endMs)
+        continue
+      }
+      this.#observer.timedOut(sizeOf(range))
+      this.#release(range, 'backoff')
+    }
+  }
+
+  // --- deliveries
+
+  newLock({ holder }: Delivery, now: Now): Lock {
+    return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
+  }
+
+  /** Acquires the available records up to the end of a batch. Returns whether the delivery may go on with the next batch. */
+  acquire(lastOffset: number, take: { delivery: Delivery; lock: Lock; acquired: AcquiredRange[] }): boolean {
+    const { delivery, lock, acquired } = take
+    const limit = this.rules.config['share.delivery.count.limit']
+    for (const candidate of this.window.available.between(0, lastOffset)) {
+      const isExpired = (candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs
+      if (isExpired || candidate.deliveryCount >= limit) {
+        this.#giveUp(candidate, isExpired ? 'expired' : 'delivery-limit')
+        continue
+      }
+      const room = Math.min(this.locksLeft, delivery.roomFor(candidate, recordsPerTry(candidate, limit)))
+      if (room <= 0) return false
+      const { firstOffset } = candidate
+      const range = this.window.carve(candidate, {
+        firstOffset,
+        lastOffset: Math.min(lastOffset, firstOffset + room - 1)
+      })
+      this.window.move(range, 'acquired')
+      range.lock = lock
+      lock.records += sizeOf(range)
+      this.#lockEndMs = Math.min(this.#lockEndMs, lock.endMs)
+      if (++range.deliveryCount === limit) this.#observer.lastTry(sizeOf(range))
+      delivery.take(range, acquired)
+    }
+    return delivery.recordsLeft > 0 && this.locksLeft > 0
+  }
+
+  /** The log has no records there, or none for this group: compaction removed them, or they are markers or aborted. */
+  skip(offsets: OffsetRange): void {
+    for (const candidate of this.window.available.between(offsets.firstOffset, offsets.lastOffset)) {
+      this.#finish(this.window.carve(candidate, offsets), DeliveryState.archived)
+    }
+    const { position } = this
+    while (position.offset <= offsets.lastOffset) {
+      const lastOffset = Math.min(offsets.lastOffset, position.lastAlike)
+      this.#unsaved.add({ firstOffset: position.offset, lastOffset }, DeliveryState.archived, position.deliveryCount)
+      position.advance(lastOffset + 1)
+    }
+  }
+
+  // --- acknowledgements
+
+  /** Applies all of them, or none. */
+  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[], now: Now): Refusal | undefined {
+    for (const acknowledgement of acknowledgements) {
+      const refusal = this.#check(memberId, acknowledgement)
+      if (refusal !== undefined) return refusal
+    }
+    for (const acknowledgement of acknowledgements) {
+      for (const held of this.window.acquired.between(acknowledgement.firstOffset, acknowledgement.lastOffset)) {
+        this.#apply(this.window.carve(held, acknowledgement), acknowledgement.type, now)
+      }
+    }
+    return undefined
+  }
+
+  /** The member's session has ended. That says nothing about its records, so they need no pause. */
+  releaseAll(memberId: string): void {
+    for (const range of this.window.acquired.toArray()) {
+      if (range.lock!.holder.memberId === memberId) this.#release(range, 'offer')
+    }
+  }
+
+  #check(memberId: string, { firstOffset, lastOffset, type }: Acknowledgement): Refusal | undefined {
+    if (type === AcknowledgeType.renew && !this.rules.config['share.renew.acknowledge.enable']) {
+      const errorMessage =
+        'The group does not let members renew locks. Set its config share.renew.acknowledge.enable=true'
+      return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage }
+    }
+    // The member cannot know that the log has deleted a record.
+    let offset = Math.max(firstOffset, this.#logStartOffset)
+    while (offset <= lastOffset) {
+      const held = this.window.acquired.from(offset)
+      if (held === undefined || held.firstOffset > offset || held.lock!.holder.memberId !== memberId)
+        return notHeld(offset)
+      offset = held.lastOffset + 1
+    }
+    return undefined
+  }
+
+  #apply(range: RecordRange, type: number, now: Now): void {
+    if (type === AcknowledgeType.accept) this.#finish(range, DeliveryState.acknowledged)
+    else if (type === AcknowledgeType.gap) this.#finish(range, DeliveryState.archived)
+    else if (type === AcknowledgeType.release) this.#release(range, 'backoff')
+    else if (type === AcknowledgeType.reject) this.#giveUp(range, 'rejected')
+    else {
+      range.lock = { ...range.lock!, endMs: this.#endOfLock(now) }
+      this.#lockEndMs = Math.min(this.#lockEndMs, range.lock.endMs)
+    }
+  }
+
+  #endOfLock({ monotonicMs }: Now): number {
+    return monotonicMs + this.rules.config['share.record.lock.duration.ms']
+  }
+
+  #release(range: RecordRange, next: 'offer' | 'backoff'): void {
+    if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
+      return this.#giveUp(range, 'delivery-limit')
+    this.window.move(range, 'saving')
+    this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
+    this.#unsaved.whenSaved(range, next)
+  }
+
+  #giveUp(range: RecordRange, cause: Cause): void {
+    this.#observer.givenUp(cause, sizeOf(range))
+    if (this.rules.deadLetterTopic === undefined) return this.#finish(range, DeliveryState.archived)
+    this.#causes.set(range, cause)
+    this.window.move(range, 'saving')
+    this.#unsaved.add(range, DeliveryState.archiving, range.deliveryCount)
+    this.#unsaved.whenSaved(range, 'dead-letter')
+  }
+
+  #finish(range: RecordRange, deliveryState: number): void {
+    this.window.move(range, 'done')
+    this.#unsaved.add(range, deliveryState, range.deliveryCount)
+    if (range.key !== undefined) this.#unsaved.whenSaved(range, 'end-turn')
+  }
+
+  // --- dead letters (KIP-1191)
+
+  /** The oldest records that wait for the dead-letter topic. */
+  deadRanges(recordsMax: number): DeadRange[] {
+    const dead: DeadRange[] = []
+    let left = recordsMax
+    for (const range of this.window.archiving.between(0, Infinity)) {
+      const { firstOffset, deliveryCount } = range
+      const lastOffset = Math.min(range.lastOffset, firstOffset + left - 1)
+      dead.push({ firstOffset, lastOffset, deliveryCount, cause: this.#causeOf(range) })
+      left -= lastOffset - firstOffset + 1
+      if (left === 0) break
+    }
+    return dead
+  }
+
+  /** The dead-letter topic has these records, or will never take them. */
+  archive(offsets: OffsetRange): void {
+    for (const range of this.window.archiving.between(offsets.firstOffset, offsets.lastOffset)) {
+      const cause = this.#causeOf(range)
+      const rest = range.lastOffset > offsets.lastOffset
+      this.#finish(this.window.carve(range, offsets), DeliveryState.archived)
+      if (rest) this.#causes.set(this.window.archiving.from(offsets.lastOffset + 1)!, cause)
+    }
+  }
+
+  /** Kafka's format has no place for the cause, so after a change of the leader the delivery count must tell. */
+  #causeOf(range: RecordRange): Cause {
+    const known = this.#causes.get(range)
+    if (known !== undefined) return known
+    if (range.deliveryCount >= this.rules.config['share.delivery.count.limit']) return 'delivery-limit'
+    return range.deliveryCount === 0 ? 'expired' : 'rejected'
+  }
+
+  // --- saving
+
+  get needsSave(): boolean {
+    return !this.#unsaved.isEmpty || this.startOffset > this.#savedStartOffset
+  }
+
+  /** All that has changed. `saved` or `notSaved` must follow before the next call. */
+  beginSave(): Save {
+    const { startOffset, position, window } = this
+    const changes = this.#unsaved
+    this.#unsaved = new UnsavedChanges()
+    const done = position.offset - startOffset + position.settledRecords - window.openRecords
+    const deliveryCompleteCount = Math.min(done, 2 ** 31 - 1)
+    return { changes, state: { startOffset, deliveryCompleteCount, stateBatches: changes.batchesFrom(startOffset) } }
+  }
+
+  saved({ changes, state }: Save, now: Now): void {
+    const { window } = this
+    this.#savedStartOffset = state.startOffset
+    for (const { range, next } of changes.afterwards) {
+      if (next === 'end-turn' || next === 'dead-letter') window.endTurn(range)
+      if (range.state !== 'saving') continue
+      const pauseMs = next === 'backoff' ? backoffMs(range, this.rules.config) : 0
+      if (next === 'dead-letter') window.move(range, 'archiving')
+      else if (pauseMs === 0) window.offer(range)
+      else {
+        window.move(range, 'backoff')
+        window.backoff.add(range, now.monotonicMs + pauseMs)
+      }
+    }
+  }
+
+  notSaved({ changes }: Save): void {
+    this.#unsaved.takeBack(changes)
+  }
+}
+
+export const notHeld = (offset: number): Refusal => ({
+  errorCode: ErrorCode.INVALID_RECORD_STATE,
+  errorMessage: `The member does not hold the record at offset ${offset}. A lock ends with its session, with its leader, or after share.record.lock.duration.ms`
+})

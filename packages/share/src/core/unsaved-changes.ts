@@ -1,0 +1,47 @@
+import type { StateBatch } from '@gregor/coordinator'
+import type { OffsetRange, RecordRange } from './record-range.ts'
+
+/** What follows for a range when its change is saved. */
+export interface AfterSave {
+  readonly range: RecordRange
+  readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'
+}
+
+/** The changes of a share partition that one write saves. */
+export class UnsavedChanges {
+  #batches: StateBatch[] = []
+  #afterwards: AfterSave[] = []
+
+  get isEmpty(): boolean {
+    return this.#batches.length === 0
+  }
+
+  get afterwards(): readonly AfterSave[] {
+    return this.#afterwards
+  }
+
+  add({ firstOffset, lastOffset }: OffsetRange, deliveryState: number, deliveryCount: number): void {
+    const before = this.#batches.at(-1)
+    const isAlike = before?.deliveryState === deliveryState && before.deliveryCount === deliveryCount
+    if (isAlike && before.lastOffset + 1 === firstOffset)
+      this.#batches[this.#batches.length - 1] = { ...before, lastOffset }
+    else this.#batches.push({ firstOffset, lastOffset, deliveryState, deliveryCount })
+  }
+
+  whenSaved(range: RecordRange, next: AfterSave['next']): void {
+    this.#afterwards.push({ range, next })
+  }
+
+  /** Takes back those of a write that failed. */
+  takeBack(failed: UnsavedChanges): void {
+    this.#batches = failed.#batches.concat(this.#batches)
+    this.#afterwards = failed.#afterwards.concat(this.#afterwards)
+  }
+
+  /** The start offset says all about the records below it. */
+  batchesFrom(startOffset: number): StateBatch[] {
+    return this.#batches
+      .filter(({ lastOffset }) => lastOffset >= startOffset)
+      .map((batch) => (batch.firstOffset < startOffset ? { ...batch, firstOffset: startOffset } : batch))
+  }
+}

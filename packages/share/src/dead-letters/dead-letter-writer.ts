@@ -1,0 +1,118 @@
+import { ok } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import type { TopicImage } from '@gregor/metadata'
+import { BATCH_HEADER_BYTES, BatchBuilder } from '@gregor/protocol'
+import { type OffsetRange, sizeOf } from '../core/record-range.ts'
+import type { DeadRange, ShareState } from '../core/share-state.ts'
+import type { QueueMeters } from '../metrics/queue-meters.ts'
+import type { Pauses } from '../pauses.ts'
+import type { SharePorts } from '../ports.ts'
+import { deadLetter, letterBytes } from './dead-letter.ts'
+import { findTarget, type Obstacle, obstacleOf } from './find-target.ts'
+import { type Copies, readCopies } from './read-copies.ts'
+
+export interface DeadLetterWriterOptions {
+  readonly ports: SharePorts
+  readonly key: SharePartitionKey
+  readonly topic: string
+  readonly meters: QueueMeters
+  readonly pauses: Pauses
+  readonly onArchived: () => void
+}
+
+const LETTERS_MAX = 500
+const NO_COPIES: Copies = { records: new Map(), lastOffset: Infinity }
+
+/** What became of the oldest records that wait. */
+interface Attempt {
+  /** Those that wait no longer. */
+  readonly settled: readonly OffsetRange[]
+  readonly obstacle: Obstacle | undefined
+}
+
+/**
+ * Writes the records that a share partition has given up to its dead-letter topic (KIP-1191), a batch at a time. They are saved as
+ * archiving before, and as archived afterwards, so a letter may arrive twice but is not lost with a leader.
+ */
+export class DeadLetterWriter {
+  readonly #options: DeadLetterWriterOptions
+  #isWriting = false
+  #isClosed = false
+  /** Why the last letters were not written. */
+  problem: string | undefined
+
+  constructor(options: DeadLetterWriterOptions) {
+    this.#options = options
+  }
+
+  write(state: ShareState): void {
+    if (!this.#isWriting && state.window.archiving.size > 0) void this.#writeAll(state)
+  }
+
+  close(): void {
+    this.#isClosed = true
+  }
+
+  async #writeAll(state: ShareState): Promise<void> {
+    const { meters, pauses, onArchived } = this.#options
+    this.#isWriting = true
+    let failures = 0
+    while (!this.#isClosed && state.window.archiving.size > 0) {
+      const { settled, obstacle } = await this.#attempt(state, state.deadRanges(LETTERS_MAX))
+      if (this.#isClosed) return
+      const records = settled.reduce((sum, range) => sum + sizeOf(range), 0)
+      this.problem = obstacle && `dead letters ${obstacle.passes ? 'wait' : 'are dropped'}: ${obstacle.problem}`
+      meters.deadLetters(records, this.problem, this.#options.ports.logger)
+      for (const range of settled) state.archive(range)
+      onArchived()
+      failures = records > 0 ? 0 : failures + 1
+      if (failures > 0) await pauses.after(failures)
+    }
+    this.#isWriting = false
+  }
+
+  async #attempt({ rules }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
+    const { ports, key } = this.#options
+    const outcome = (ranges: readonly OffsetRange[], obstacle?: Obstacle): Attempt => ({
+      settled: obstacle?.passes === true ? [] : ranges,
+      obstacle
+    })
+    if (rules.deadLetterTopic === undefined) {
+      return outcome(dead, { problem: 'the group has no dead-letter topic any more', passes: false })
+    }
+    const target = await findTarget(ports, rules.deadLetterTopic)
+    if (!target.ok) return outcome(dead, target.error)
+    const copiesRecords = rules.config['errors.deadletterqueue.copy.record.enable']
+    const copies = copiesRecords ? await readCopies(ports.replicas, key, dead) : ok(NO_COPIES)
+    if (!copies.ok) return outcome(dead, copies.error)
+    const { batch, ranges } = this.#pack(dead, copies.value, target.value)
+    const refusal = await ports.deadLetterTopics.write(
+      target.value,
+      key.partition % target.value.partitions.length,
+      batch
+    )
+    return outcome(ranges, refusal && obstacleOf(`${target.value.name} does not take them`, refusal))
+  }
+
+  /** As many letters as the topic takes in one batch. One that is too large for it goes without its copy. */
+  #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
+    const { ports, key, topic } = this.#options
+    const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']
+    const timestamp = ports.clock.wallMs()
+    const builder = new BatchBuilder()
+    const ranges: OffsetRange[] = []
+    for (const { firstOffset, lastOffset, deliveryCount, cause } of dead) {
+      let offset = firstOffset
+      for (; offset <= Math.min(lastOffset, copies.lastOffset); offset++) {
+        const origin = { groupId: key.groupId, topic, partition: key.partition, offset, deliveryCount, cause }
+        let letter = deadLetter(origin, timestamp, copies.records.get(offset))
+        if (BATCH_HEADER_BYTES + letterBytes(letter) > bytesMax) letter = deadLetter(origin, timestamp)
+        if (builder.count > 0 && builder.bytes + letterBytes(letter) > bytesMax) break
+        builder.add(letter)
+      }
+      if (offset > firstOffset) ranges.push({ firstOffset, lastOffset: offset - 1 })
+      if (offset <= lastOffset) break
+    }
+    return { batch: builder.build(), ranges }
+  }
+}

@@ -1,0 +1,42 @@
+import type { KafkaRecord, NewRecord } from '@gregor/protocol'
+import type { Cause } from '../core/share-state.ts'
+
+/** Where a record is, and why it was given up. */
+export interface Origin {
+  readonly groupId: string
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly deliveryCount: number
+  readonly cause: Cause
+}
+
+const PREFIX = '__dlq.errors.'
+
+/** The first two are Kafka's. */
+const MESSAGES: Readonly<Record<Cause, string>> = {
+  rejected: 'Offset rejected by client.',
+  'delivery-limit': 'Offset delivery count exceeded the threshold.',
+  expired: 'Offset expired before it was delivered.'
+}
+
+/** The dead letter of a record (KIP-1191), with a copy of it if that is given. */
+export function deadLetter(origin: Origin, timestamp: number, copy?: KafkaRecord): NewRecord {
+  const { topic, partition, offset, groupId: group, deliveryCount, cause } = origin
+  const fields = { topic, partition, offset, group, 'delivery.count': deliveryCount, message: MESSAGES[cause] }
+  const ours = Object.entries(fields).map(([name, value]) => ({
+    key: PREFIX + name,
+    value: Buffer.from(String(value))
+  }))
+  const theirs = copy?.headers.filter(({ key }) => ours.every((header) => header.key !== key)) ?? []
+  return { timestamp, key: copy?.key ?? null, value: copy?.value ?? null, headers: [...theirs, ...ours] }
+}
+
+/** No fewer bytes than it takes in a batch. */
+export function letterBytes({ key, value, headers = [] }: NewRecord): number {
+  const ofHeaders = headers.reduce(
+    (sum, header) => sum + 10 + Buffer.byteLength(header.key) + (header.value?.length ?? 0),
+    0
+  )
+  return 32 + (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders
+}

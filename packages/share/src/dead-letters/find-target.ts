@@ -1,0 +1,44 @@
+import { err, ok, type Result } from '@gregor/base'
+import type { TopicImage } from '@gregor/metadata'
+import { errorInfo } from '@gregor/protocol'
+import type { Refusal } from '../core/acknowledgements.ts'
+import type { SharePorts } from '../ports.ts'
+
+/** Why dead letters are not written. */
+export interface Obstacle {
+  readonly problem: string
+  /** They wait for what passes by itself. What an operator must mend drops them, or the group would stop (KIP-1191). */
+  readonly passes: boolean
+}
+
+const lasting = (problem: string): Result<never, Obstacle> => err({ problem, passes: false })
+
+export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): Obstacle => ({
+  problem: `${what}: ${errorMessage}`,
+  passes: errorInfo(errorCode).retriable
+})
+
+/** The dead-letter topic with this name, if share groups may write to it. It is created if the broker's settings say so. */
+export async function findTarget(
+  { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
+  name: string
+): Promise<Result<TopicImage, Obstacle>> {
+  const prefix = settings()['errors.deadletterqueue.topic.name.prefix']
+  if (!name.startsWith(prefix)) {
+    return lasting(`${name} does not begin with ${prefix}. Change errors.deadletterqueue.topic.name of the group`)
+  }
+  if (metadata.image.topicByName(name) === undefined) {
+    if (!settings()['errors.deadletterqueue.auto.create.topics.enable']) {
+      return lasting(
+        `${name} does not exist. Create it: gregor topics create ${name} --config errors.deadletterqueue.group.enable=true`
+      )
+    }
+    const refusal = await deadLetterTopics.create(name)
+    // Most often a broker is missing for its replicas, and will return.
+    if (refusal !== undefined) return err({ ...obstacleOf(`${name} cannot be created`, refusal), passes: true })
+  }
+  const topic = metadata.image.topicByName(name)
+  if (topic === undefined) return err({ problem: `${name} is being created`, passes: true })
+  if (deadLetterTopics.configOf(name)['errors.deadletterqueue.group.enable']) return ok(topic)
+  return lasting(`${name} takes no dead letters. Set its config errors.deadletterqueue.group.enable=true`)
+}

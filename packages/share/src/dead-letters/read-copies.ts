@@ -1,0 +1,58 @@
+import { err, ok, type Result } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import { batchesOf, ErrorCode, errorInfo, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
+import type { OffsetRange } from '../core/record-range.ts'
+import { UNPACKED_BYTES_MAX } from '../core/record-traits.ts'
+import type { SharePorts } from '../ports.ts'
+import { readLog } from '../read-log.ts'
+import type { Obstacle } from './find-target.ts'
+
+/** Of one read, and of what is decompressed for it unless a single batch has more. */
+const BYTES_MAX = 256 * 1024
+const HEADERS_MAX = 10_000
+
+export interface Copies {
+  readonly records: ReadonlyMap<number, KafkaRecord>
+  /** A record up to here that is not among them cannot be had: compaction has removed it, or it is damaged. */
+  readonly lastOffset: number
+}
+
+/** Reads the first records of some ranges, which are in order. */
+export async function readCopies(
+  replicas: SharePorts['replicas'],
+  key: SharePartitionKey,
+  ranges: readonly OffsetRange[]
+): Promise<Result<Copies, Obstacle>> {
+  const fetchOffset = ranges[0]!.firstOffset
+  const read = await readLog(replicas, key, { fetchOffset, maxBytes: BYTES_MAX, readCommitted: false })
+  const records = new Map<number, KafkaRecord>()
+  if (read.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return ok({ records, lastOffset: fetchOffset })
+  // A new leader does not know at once what is committed.
+  if (read.errorCode !== ErrorCode.NONE || fetchOffset >= read.highWatermark) {
+    const reason = errorInfo(read.errorCode || ErrorCode.OFFSET_NOT_AVAILABLE).message
+    return err({ problem: `the record at offset ${fetchOffset} cannot be read: ${reason}`, passes: true })
+  }
+  const isWanted = (first: number, last: number): boolean =>
+    ranges.some(({ firstOffset, lastOffset }) => firstOffset <= last && first <= lastOffset)
+  let lastOffset = fetchOffset
+  let bytes = 0
+  for (const batch of batchesOf(read.records)) {
+    if (bytes >= BYTES_MAX) break
+    lastOffset = batch.lastOffset
+    if (!isWanted(batch.baseOffset, batch.lastOffset)) continue
+    try {
+      const opened = openBatch(read.records, batch, {
+        bytesMax: Math.max(UNPACKED_BYTES_MAX, batch.sizeBytes),
+        headersMax: HEADERS_MAX
+      })
+      bytes += opened.bytes
+      for (const record of opened.records) {
+        if (record.offset > ranges.at(-1)!.lastOffset) break
+        if (record.offset >= fetchOffset && isWanted(record.offset, record.offset)) records.set(record.offset, record)
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error
+    }
+  }
+  return ok({ records, lastOffset })
+}

@@ -1,0 +1,119 @@
+import type { Counter, Logger, MetricDefinition, Metrics, Summary } from '@gregor/base'
+import type { Acknowledgement } from '../core/acknowledgements.ts'
+import { stallOf } from '../core/deliver.ts'
+import { sizeOf } from '../core/record-range.ts'
+import type { Cause, ShareObserver } from '../core/share-state.ts'
+import type { SharePartition } from '../share-partition.ts'
+import { shareMetrics } from './share-metrics.ts'
+
+type Labels = Readonly<Record<string, string>>
+
+/** By their type; gaps are not counted. */
+const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
+const STATES = ['acquired', 'available', 'scheduled', 'backoff', 'blocked', 'archiving'] as const
+const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
+
+/** The metrics of one topic in one share group. */
+export class QueueMeters implements ShareObserver {
+  readonly partitions = new Set<SharePartition>()
+  readonly loadTimeMs: Summary
+  readonly readTimeMs: Summary
+  readonly #metrics: Metrics
+  readonly #labels: { readonly group: string; readonly topic: string }
+  readonly #series = new Map<string, readonly [MetricDefinition, Labels]>()
+  readonly #acknowledgements: readonly (Counter | undefined)[]
+  readonly #timeouts: Counter
+  readonly #lastTries: Counter
+  readonly #givenUp: Readonly<Record<Cause, Counter>>
+  readonly #deadLetters: Readonly<Record<'written' | 'dropped', Counter>>
+  /** The problem with dead letters that the log has. */
+  #logged: string | undefined
+
+  constructor(metrics: Metrics, labels: { readonly group: string; readonly topic: string }) {
+    this.#metrics = metrics
+    this.#labels = labels
+    const counter = (definition: MetricDefinition, more?: Labels): Counter =>
+      metrics.counter(definition, this.#labelsOf(definition, more))
+    const givenUp = (cause: Cause): Counter => counter(shareMetrics.givenUp, { cause })
+    const deadLetters = (outcome: string): Counter => counter(shareMetrics.deadLetters, { outcome })
+    this.loadTimeMs = metrics.summary(shareMetrics.loadTime)
+    this.readTimeMs = metrics.summary(shareMetrics.readTime)
+    this.#acknowledgements = ACK_TYPES.map((acktype) =>
+      acktype === undefined ? undefined : metrics.counter(shareMetrics.acknowledgements, { acktype })
+    )
+    this.#timeouts = counter(shareMetrics.lockTimeouts)
+    this.#lastTries = counter(shareMetrics.lastTries)
+    this.#givenUp = {
+      rejected: givenUp('rejected'),
+      'delivery-limit': givenUp('delivery-limit'),
+      expired: givenUp('expired')
+    }
+    this.#deadLetters = { written: deadLetters('written'), dropped: deadLetters('dropped') }
+  }
+
+  acknowledged(acknowledgements: readonly Acknowledgement[]): void {
+    for (const one of acknowledgements) this.#acknowledgements[one.type]?.inc(sizeOf(one))
+  }
+
+  timedOut(records: number): void {
+    this.#timeouts.inc(records)
+  }
+
+  lastTry(records: number): void {
+    this.#lastTries.inc(records)
+  }
+
+  givenUp(cause: Cause, records: number): void {
+    this.#givenUp[cause].inc(records)
+  }
+
+  /** Counts letters that were written, or dropped because of a problem. The log has each problem once for all partitions. */
+  deadLetters(records: number, problem: string | undefined, logger: Logger): void {
+    this.#deadLetters[problem === undefined ? 'written' : 'dropped'].inc(records)
+    if (problem !== undefined && problem !== this.#logged) logger.warn(this.#labels, problem)
+    this.#logged = problem
+  }
+
+  /** Sets the gauges. */
+  measure(): void {
+    const partitions = [...this.partitions]
+    const windows = partitions.flatMap(({ state }) => state?.window ?? [])
+    const set = (definition: MetricDefinition, value: number, more?: Labels): void =>
+      this.#metrics.gauge(definition, this.#labelsOf(definition, more)).set(value)
+    const sum = (valueOf: (window: (typeof windows)[number]) => number): number =>
+      windows.reduce((total, window) => total + valueOf(window), 0)
+    set(
+      shareMetrics.inFlightRecords,
+      sum(({ openRecords }) => openRecords)
+    )
+    set(
+      shareMetrics.inFlightBatches,
+      sum(({ open }) => open.size)
+    )
+    set(
+      shareMetrics.backoffRecords,
+      sum(({ counts }) => counts.backoff)
+    )
+    for (const state of STATES)
+      set(
+        shareMetrics.records,
+        sum(({ counts }) => counts[state]),
+        { state }
+      )
+    const stalls = partitions.map(({ state, persister, lacksMemory }) =>
+      persister.problem === undefined ? state && stallOf(state, lacksMemory) : 'coordinator'
+    )
+    for (const reason of STALLS)
+      set(shareMetrics.stalled, stalls.filter((stall) => stall === reason).length, { reason })
+  }
+
+  removeSeries(): void {
+    for (const [definition, labels] of this.#series.values()) this.#metrics.remove(definition, labels)
+  }
+
+  #labelsOf(definition: MetricDefinition, more: Labels = {}): Labels {
+    const labels = { ...this.#labels, ...more }
+    this.#series.set([definition.name, ...Object.values(more)].join(), [definition, labels])
+    return labels
+  }
+}

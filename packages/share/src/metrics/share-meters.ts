@@ -1,0 +1,42 @@
+import type { Metrics } from '@gregor/base'
+import type { SharePartition } from '../share-partition.ts'
+import type { ShareSessions } from '../share-sessions.ts'
+import { QueueMeters } from './queue-meters.ts'
+import { shareMetrics } from './share-metrics.ts'
+
+/** The metrics of all share groups. A topic has series while this broker serves one of its partitions to the group. */
+export class ShareMeters {
+  readonly #metrics: Metrics
+  readonly #queues = new Map<string, QueueMeters>()
+
+  constructor(metrics: Metrics, sessions: ShareSessions) {
+    this.#metrics = metrics
+    metrics.onScrape(() => {
+      metrics.gauge(shareMetrics.sessions).set(sessions.size)
+      metrics.gauge(shareMetrics.sessionPartitions).set(sessions.partitionCount)
+      for (const queue of this.#queues.values()) queue.measure()
+    })
+  }
+
+  of(group: string, topic: string): QueueMeters {
+    const name = queueName(group, topic)
+    const queue = this.#queues.get(name) ?? new QueueMeters(this.#metrics, { group, topic })
+    this.#queues.set(name, queue)
+    return queue
+  }
+
+  add(partition: SharePartition): void {
+    partition.meters.partitions.add(partition)
+  }
+
+  remove(partition: SharePartition): void {
+    const { meters, key, topic } = partition
+    meters.partitions.delete(partition)
+    if (meters.partitions.size > 0) return
+    meters.removeSeries()
+    this.#queues.delete(queueName(key.groupId, topic))
+  }
+}
+
+/** No topic has a colon in its name. */
+const queueName = (group: string, topic: string): string => `${topic}:${group}`

@@ -1,0 +1,37 @@
+import type { Scheduler, Timer } from '@gregor/base'
+
+const FIRST_MS = 50
+const LONGEST_MS = 2000
+
+/** The pauses of work that is tried until it succeeds. */
+export class Pauses {
+  readonly #scheduler: Scheduler
+  readonly #ends = new Map<Timer, () => void>()
+  #isClosed = false
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Resolves with whether the work goes on. */
+  async after(failures: number): Promise<boolean> {
+    if (this.#isClosed) return false
+    await new Promise<void>((resolve) => {
+      const timer = this.#scheduler.after(Math.min(LONGEST_MS, FIRST_MS * 2 ** (failures - 1)), () => {
+        this.#ends.delete(timer)
+        resolve()
+      })
+      this.#ends.set(timer, resolve)
+    })
+    return !this.#isClosed
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const [timer, end] of this.#ends) {
+      timer.cancel()
+      end()
+    }
+    this.#ends.clear()
+  }
+}

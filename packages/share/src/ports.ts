@@ -1,0 +1,37 @@
+import type { Clock, Logger, Metrics, Scheduler } from '@gregor/base'
+import type { ShareSettings } from '@gregor/config'
+import type { ShareStates } from '@gregor/coordinator'
+import type { MetadataDelta, MetadataImage, TopicImage } from '@gregor/metadata'
+import type { Replicas } from '@gregor/replication'
+import type { Refusal } from './core/acknowledgements.ts'
+
+/** The topics that take dead letters. No method rejects; undefined = it worked. */
+export interface DeadLetterTopics {
+  /** Creates a topic that share groups may write to. */
+  create(name: string): Promise<Refusal | undefined>
+  /** Writes a batch with acks=all. */
+  write(topic: TopicImage, partition: number, batch: Buffer): Promise<Refusal | undefined>
+  configOf(name: string): {
+    readonly 'errors.deadletterqueue.group.enable': boolean
+    readonly 'max.message.bytes': number
+  }
+}
+
+/** What the leader side of share groups needs of its broker. */
+export interface SharePorts {
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+  readonly metrics: Metrics
+  readonly metadata: {
+    readonly image: MetadataImage
+    onDelta(listener: (delta: MetadataDelta) => void): () => void
+  }
+  readonly replicas: Pick<Replicas, 'fetch' | 'listOffset' | 'ledLog'>
+  readonly shareStates: Pick<ShareStates, 'read' | 'readSummary' | 'write'>
+  readonly deadLetterTopics: DeadLetterTopics
+  /** Those in force: some may change while the broker runs. */
+  readonly settings: () => ShareSettings
+  /** Memory for the records that are not done, in all partitions. */
+  readonly windowsBytesMax: number
+}

@@ -1,0 +1,27 @@
+import { NO_EPOCH, Offset } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import type { FetchOutcome, FetchRoom } from '@gregor/replication'
+import type { SharePorts } from './ports.ts'
+
+export interface LogRead {
+  readonly fetchOffset: number
+  /** The first batch may be larger. */
+  readonly maxBytes: number
+  readonly readCommitted: boolean
+  readonly room?: FetchRoom | undefined
+}
+
+/** Reads what a partition has now. */
+export function readLog(
+  replicas: SharePorts['replicas'],
+  { topicId, partition }: SharePartitionKey,
+  { fetchOffset, maxBytes, readCommitted, room }: LogRead
+): Promise<FetchOutcome> {
+  const epochs = { currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH }
+  const entries = [{ topicId, partition, fetchOffset: Offset(fetchOffset), maxBytes, ...epochs }]
+  return new Promise((resolve) => {
+    replicas.fetch({ maxWaitMs: 0, minBytes: 0, maxBytes, readCommitted, entries, room }, ([outcome]) =>
+      resolve(outcome!)
+    )
+  })
+}

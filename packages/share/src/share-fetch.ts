@@ -1,0 +1,218 @@
+import type { Clock, Scheduler } from '@gregor/base'
+import type { FetchRoom } from '@gregor/replication'
+import type { Refusal } from './core/acknowledgements.ts'
+import type { Delivered } from './core/deliver.ts'
+import { Delivery, type DeliveryLimits } from './core/delivery.ts'
+import { fetchOrder } from './core/fetch-order.ts'
+import { nowOf } from './core/now.ts'
+import type { SharePartition, Waiter } from './share-partition.ts'
+import type { OpenPartition, SessionPartition, ShareSession } from './share-session.ts'
+
+export interface FetchLimits extends DeliveryLimits {
+  /** By the monotonic clock. */
+  readonly deadlineMs: number
+  readonly minBytes: number
+  readonly maxBytes: number
+  /** Undefined = there is memory for `maxBytes`. */
+  readonly room: FetchRoom | undefined
+}
+
+export interface Fetched {
+  readonly delivered: ReadonlyMap<SharePartition, Delivered>
+  readonly refused: ReadonlyMap<SessionPartition, Refusal>
+}
+
+export interface ShareFetchOptions {
+  readonly ports: { readonly clock: Clock; readonly scheduler: Scheduler }
+  readonly session: ShareSession
+  readonly entries: readonly SessionPartition[]
+  readonly limits: FetchLimits
+  /** share.topic.priority */
+  readonly priority: readonly string[]
+  readonly open: OpenPartition
+  /** Calls `task` when nobody waits for the answer any more. Returns a function that cancels this. */
+  readonly onGone: (task: () => void) => () => void
+}
+
+/** A fetch that does not wait for records still gives its partitions this long to load. */
+const LOAD_MS = 500
+
+/** The fetching half of a ShareFetch: acquires records of the session's partitions, and waits for some if there are none. */
+export class ShareFetch implements Waiter {
+  readonly #options: ShareFetchOptions
+  readonly #delivery: Delivery
+  readonly #turn: number
+  readonly #delivered = new Map<SharePartition, Delivered>()
+  readonly #refused = new Map<SessionPartition, Refusal>()
+  readonly #entries = new Map<SharePartition, SessionPartition>()
+  /** Those in which a read has brought nothing since the last wait, although they seem to have records. */
+  readonly #exhausted = new Set<SharePartition>()
+  #bytes = 0
+  #isGone = false
+  #endWait: (() => void) | undefined
+
+  constructor(options: ShareFetchOptions) {
+    this.#options = options
+    this.#delivery = new Delivery(options.session.holder, options.limits)
+    this.#turn = options.session.fetches++
+  }
+
+  async run(): Promise<Fetched> {
+    const { session, onGone } = this.#options
+    const gone = (): void => {
+      this.#isGone = true
+      this.#endWait?.()
+    }
+    const release = onGone(gone)
+    session.onClosed.add(gone)
+    this.#isGone ||= session.isClosed
+    try {
+      await this.#fetch()
+    } finally {
+      release()
+      session.onClosed.delete(gone)
+      for (const partition of this.#entries.keys()) partition.wakeNext()
+    }
+    return { delivered: this.#delivered, refused: this.#refused }
+  }
+
+  wake(): boolean {
+    const isReady = this.#hasClosed() || this.#hasMinBytes()
+    if (isReady) this.#endWait?.()
+    return isReady
+  }
+
+  async #fetch(): Promise<void> {
+    const { ports, limits, priority } = this.#options
+    const loadedByMs = ports.clock.monotonicMs() + LOAD_MS
+    while (!this.#isGone) {
+      this.#join()
+      const now = nowOf(ports.clock)
+      const partitions = [...this.#entries.keys()]
+      for (const partition of partitions) partition.advance(now)
+      const isLoading = partitions.some(({ isLoaded }) => !isLoaded)
+      const untilMs = isLoading ? Math.max(limits.deadlineMs, loadedByMs) : limits.deadlineMs
+      const isLast = now.monotonicMs >= untilMs || this.#refused.size > 0 || partitions.length === 0
+      if (isLast || this.#hasMinBytes()) await this.#pass(fetchOrder(partitions, this.#turn, priority))
+      if (isLast || this.#delivery.records > 0 || this.#refused.size > 0) return
+      await this.#wait(untilMs)
+    }
+  }
+
+  /** Finds the share partition of each entry, and a new one where it was closed. */
+  #join(): void {
+    const { session, entries, open } = this.#options
+    const before = new Set(this.#entries.keys())
+    this.#entries.clear()
+    for (const entry of entries) {
+      const { joined } = entry
+      if (joined?.closed !== undefined) session.part(entry)
+      // Why it was closed before this fetch may no longer hold.
+      if (joined?.closed?.refusal !== undefined && before.has(joined)) this.#refused.set(entry, joined.closed.refusal)
+      else if (entry.joined === undefined && session.has(entry)) {
+        const opened = open({ groupId: session.groupId, topicId: entry.topicId, partition: entry.partition })
+        if (opened.ok) session.join(entry, opened.value)
+        else this.#refused.set(entry, opened.error)
+      }
+      if (entry.joined !== undefined) this.#entries.set(entry.joined, entry)
+    }
+  }
+
+  async #pass(partitions: readonly SharePartition[]): Promise<void> {
+    for (const partition of partitions) {
+      if (!this.#wantsMore()) return
+      if (partition.fetchOffset !== undefined && !this.#exhausted.has(partition)) await this.#takeFrom(partition)
+    }
+  }
+
+  #wantsMore(): boolean {
+    return (
+      !this.#isGone && this.#delivery.wantsMore && (this.#bytes === 0 || this.#bytes < this.#options.limits.maxBytes)
+    )
+  }
+
+  /** Reads until the delivery is full, or a read brings it nothing. */
+  async #takeFrom(partition: SharePartition): Promise<void> {
+    const { session, limits } = this.#options
+    const delivery = this.#delivery
+    const delivered: Delivered = { batches: [], acquired: [], bytes: 0, lastOffset: -1 }
+    const bytesBefore = this.#bytes
+    const isWanted = (): boolean => !this.#isGone
+    for (
+      let offset = partition.fetchOffset;
+      offset !== undefined && this.#wantsMore();
+      offset = partition.fetchOffset
+    ) {
+      // A response has each batch once, and in order.
+      if (offset <= delivered.lastOffset) break
+      const before = delivery.records
+      const maxBytes = Math.max(1, limits.maxBytes - this.#bytes)
+      const room = limits.room && roomAfter(limits.room, this.#bytes)
+      session.holding.add(partition)
+      const taken = await partition.take(offset, {
+        delivery,
+        delivered,
+        maxBytes,
+        isFirst: this.#bytes === 0,
+        room,
+        isWanted
+      })
+      this.#bytes = bytesBefore + delivered.bytes
+      if (!taken.ok) this.#refused.set(this.#entries.get(partition)!, taken.error)
+      else if (!taken.value) this.#exhausted.add(partition)
+      if (!taken.ok || delivery.records === before) break
+    }
+    if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
+  }
+
+  /** Where there is more to look at, as behind scheduled records, it only lets other work have a turn. */
+  #wait(untilMs: number): Promise<void> {
+    const { clock, scheduler } = this.#options.ports
+    const partitions = [...this.#entries.keys()]
+    const hasMore = partitions.some(
+      (partition) => partition.fetchOffset !== undefined && !this.#exhausted.has(partition)
+    )
+    if (this.#isGone || this.#hasClosed() || (hasMore && this.#hasMinBytes())) {
+      return new Promise((resolve) => scheduler.defer(resolve))
+    }
+    return new Promise((resolve) => {
+      const end = (): void => {
+        this.#endWait = undefined
+        timer.cancel()
+        for (const partition of partitions) partition.waiters.delete(this)
+        this.#exhausted.clear()
+        // All that arrives in this turn goes into one response.
+        scheduler.defer(resolve)
+      }
+      const timer = scheduler.after(Math.max(0, Math.ceil(untilMs - clock.monotonicMs())), end)
+      this.#endWait = end
+      for (const partition of partitions) partition.waiters.add(this)
+    })
+  }
+
+  #hasClosed(): boolean {
+    for (const { closed } of this.#entries.keys()) if (closed !== undefined) return true
+    return false
+  }
+
+  #hasMinBytes(): boolean {
+    const { minBytes } = this.#options.limits
+    if (minBytes <= 1) return true
+    let bytes = 0
+    for (const { fetchOffset, endOffset, log } of this.#entries.keys()) {
+      if (fetchOffset !== undefined) bytes += log.bytesBetween(fetchOffset, endOffset)
+    }
+    return bytes >= minBytes
+  }
+}
+
+/** The memory for one more read of a response that has `bytes`. Records that are acquired do not wait for memory for others. */
+function roomAfter(room: FetchRoom, bytes: number): FetchRoom {
+  return {
+    tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),
+    wait: (atLeastBytes, wantedBytes, granted) =>
+      bytes > 0 ? granted(0) : room.wait(atLeastBytes, wantedBytes, granted),
+    waitForBatch: (batchBytes, granted) => (bytes > 0 ? granted(false) : room.waitForBatch(batchBytes, granted)),
+    took: (read) => room.took(bytes + read)
+  }
+}

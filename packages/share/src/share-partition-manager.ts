@@ -1,0 +1,127 @@
+import { err, ok, type Result } from '@gregor/base'
+import { ConfigResourceType, resolveShareGroupConfig } from '@gregor/config'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import { finalizedLevel, type MetadataDelta, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import type { LedLog } from '@gregor/replication'
+import type { Refusal } from './core/acknowledgements.ts'
+import type { GroupRules } from './core/rules.ts'
+import { ShareMeters } from './metrics/share-meters.ts'
+import type { SharePorts } from './ports.ts'
+import { reportPartition } from './report-partition.ts'
+import type { SharePartitionReport, ShareReports } from './reports.ts'
+import { SharePartition } from './share-partition.ts'
+import { nameOf } from './share-session.ts'
+import { ShareSessions } from './share-sessions.ts'
+import { WindowMemory } from './window-memory.ts'
+
+/** The level of share.version from which there are dead letters. */
+const DEAD_LETTERS_LEVEL = 2
+
+export const refusalWhileOff: Refusal = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: shareGroupsAreOff }
+
+interface Group {
+  readonly partitions: Map<string, SharePartition>
+  /** Undefined = configs have changed. */
+  rules: GroupRules | undefined
+}
+
+/** The share partitions and share sessions of a broker. A share partition is loaded when a member first fetches it. */
+export class SharePartitionManager implements ShareReports {
+  readonly ports: SharePorts
+  readonly sessions = new ShareSessions()
+  readonly #groups = new Map<string, Group>()
+  readonly #memory: WindowMemory
+  readonly #meters: ShareMeters
+  #isClosed = false
+
+  constructor(ports: SharePorts) {
+    this.ports = ports
+    this.#memory = new WindowMemory(ports.windowsBytesMax)
+    this.#meters = new ShareMeters(ports.metrics, this.sessions)
+    ports.metadata.onDelta((delta) => this.#applied(delta))
+  }
+
+  get isOn(): boolean {
+    return finalizedLevel(this.ports.metadata.image, shareVersion) > 0
+  }
+
+  rulesOf(groupId: string): GroupRules {
+    const group = this.#groups.get(groupId)
+    if (group === undefined) return this.#resolveRules(groupId)
+    return (group.rules ??= this.#resolveRules(groupId))
+  }
+
+  find(key: SharePartitionKey): SharePartition | undefined {
+    return this.#groups.get(key.groupId)?.partitions.get(nameOf(key))
+  }
+
+  /** The log of a partition, if this broker leads it. */
+  findLog({ topicId, partition }: SharePartitionKey): Result<LedLog, Refusal> {
+    const led = this.#isClosed ? err(ErrorCode.NOT_LEADER_OR_FOLLOWER) : this.ports.replicas.ledLog(topicId, partition)
+    return led.ok ? led : err({ errorCode: led.error, errorMessage: errorInfo(led.error).message })
+  }
+
+  readonly open = (key: SharePartitionKey): Result<SharePartition, Refusal> => {
+    const known = this.find(key)
+    if (known !== undefined) return ok(known)
+    const log = this.findLog(key)
+    if (!log.ok) return log
+    const { groupId } = key
+    const { topic } = log.value
+    const group = this.#groups.get(groupId) ?? { partitions: new Map(), rules: undefined }
+    this.#groups.set(groupId, group)
+    const meters = this.#meters.of(groupId, topic)
+    const rules = (): GroupRules => (group.rules ??= this.#resolveRules(groupId))
+    const onClosed = (closed: SharePartition): void => {
+      group.partitions.delete(nameOf(key))
+      if (group.partitions.size === 0) this.#groups.delete(groupId)
+      this.#meters.remove(closed)
+    }
+    const partition = new SharePartition(
+      { ports: this.ports, key, rules, meters, memory: this.#memory, onClosed },
+      log.value
+    )
+    group.partitions.set(nameOf(key), partition)
+    this.#meters.add(partition)
+    return ok(partition)
+  }
+
+  report(key: SharePartitionKey, offset?: number): SharePartitionReport | undefined {
+    const partition = this.find(key)
+    return (
+      partition && reportPartition(partition, { offset, rules: this.rulesOf(key.groupId), clock: this.ports.clock })
+    )
+  }
+
+  /** The broker stops. */
+  close(): void {
+    this.#isClosed = true
+    this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is stopping' })
+  }
+
+  #applied({ configs }: MetadataDelta): void {
+    if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
+    if (!this.isOn) return this.#dropAll(refusalWhileOff)
+    for (const group of this.#groups.values()) group.rules = undefined
+  }
+
+  #dropAll(refusal: Refusal): void {
+    for (const { partitions } of this.#groups.values())
+      for (const partition of partitions.values()) partition.close(refusal)
+    this.sessions.closeAll()
+  }
+
+  #resolveRules(groupId: string): GroupRules {
+    const { image } = this.ports.metadata
+    const settings = this.ports.settings()
+    const config = resolveShareGroupConfig(image.configOverrides(ConfigResourceType.group, groupId), settings)
+    const deadLetterTopic = config['errors.deadletterqueue.topic.name']
+    const hasDeadLetters = deadLetterTopic !== '' && finalizedLevel(image, shareVersion) >= DEAD_LETTERS_LEVEL
+    return {
+      config,
+      deadLetterTopic: hasDeadLetters ? deadLetterTopic : undefined,
+      waitingRecordsMax: settings['group.share.partition.max.waiting.records']
+    }
+  }
+}

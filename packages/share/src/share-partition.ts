@@ -1,0 +1,323 @@
+import { err, type LeaderEpoch, ok, type Result, type Timer } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
+import type { FetchRoom, LedLog, LogWatcher } from '@gregor/replication'
+import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/acknowledgements.ts'
+import { deliver, type Delivered, fetchOffsetOf } from './core/deliver.ts'
+import type { Delivery } from './core/delivery.ts'
+import { type Now, nowOf } from './core/now.ts'
+import { type GroupRules, readsCommitted } from './core/rules.ts'
+import { notHeld, ShareState } from './core/share-state.ts'
+import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts'
+import type { QueueMeters } from './metrics/queue-meters.ts'
+import { Pauses } from './pauses.ts'
+import type { SharePorts } from './ports.ts'
+import { readLog } from './read-log.ts'
+import { type Fencing, StatePersister } from './state-persister.ts'
+import type { WindowMemory } from './window-memory.ts'
+
+/** A fetch that waits for records. */
+export interface Waiter {
+  /** Returns whether it fetches now. */
+  wake(): boolean
+}
+
+export interface SharePartitionOptions {
+  readonly ports: SharePorts
+  readonly key: SharePartitionKey
+  readonly rules: () => GroupRules
+  readonly meters: QueueMeters
+  readonly memory: WindowMemory
+  readonly onClosed: (partition: SharePartition) => void
+}
+
+/** What a fetch may take of one partition. */
+export interface Taking {
+  readonly delivery: Delivery
+  readonly delivered: Delivered
+  readonly maxBytes: number
+  /** A batch beyond `maxBytes` is delivered only as the first of a response (KIP-74). */
+  readonly isFirst: boolean
+  readonly room: FetchRoom | undefined
+  /** Whether the member is still there when the read is over. */
+  readonly isWanted: () => boolean
+}
+
+/** Without sessions a partition is kept this long, with its pauses and scheduled records, for a worker that restarts. */
+const IDLE_MS = 300_000
+/** A read has about the bytes of the records that are wanted, within these bounds. */
+const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
+
+const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
+
+/** What fetches are told; undefined = they read the state anew. */
+const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
+  'other-leader': notLeader('This broker no longer leads the partition'),
+  'state-replaced': undefined,
+  'no-state': {
+    errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    errorMessage: 'The share group does not read this partition. Join it, and fetch what is assigned'
+  }
+}
+
+/** One partition in one share group, at its leader: connects the states of its records with log, coordinator and time. */
+export class SharePartition implements LogWatcher {
+  readonly key: SharePartitionKey
+  readonly topic: string
+  readonly log: LedLog
+  readonly persister: StatePersister
+  readonly deadLetters: DeadLetterWriter
+  readonly meters: QueueMeters
+  /** The one that has waited longest is first. */
+  readonly waiters = new Set<Waiter>()
+  /** Undefined until it is loaded. */
+  state: ShareState | undefined
+  /** Defined once it is closed, with what fetches are told. */
+  closed: { readonly refusal: Refusal | undefined } | undefined
+  readonly #options: SharePartitionOptions
+  readonly #pauses: Pauses
+  #sessions = 0
+  /** Sessions that have joined since the coordinator last confirmed the state. */
+  #unconfirmed = 0
+  #isReading = false
+  #bytesPerRecord = 256
+  #ranges = 0
+  #timer: { readonly timer: Timer; readonly atMs: number } | undefined
+  #idleTimer: Timer | undefined
+
+  constructor(options: SharePartitionOptions, log: LedLog) {
+    const { ports, key, meters } = options
+    const { topic } = log
+    this.#options = options
+    this.key = key
+    this.topic = topic
+    this.log = log
+    this.meters = meters
+    const pauses = new Pauses(ports.scheduler)
+    this.#pauses = pauses
+    const onChange = (): void => this.#changed()
+    const onFenced = (fencing: Fencing): void => this.close(FETCH_REFUSALS[fencing])
+    this.persister = new StatePersister({
+      ports,
+      key,
+      leaderEpoch: log.leaderEpoch,
+      pauses,
+      onSaved: onChange,
+      onFenced
+    })
+    this.deadLetters = new DeadLetterWriter({ ports, key, topic, meters, pauses, onArchived: onChange })
+    log.watch(this)
+    void this.#load()
+  }
+
+  get sessions(): number {
+    return this.#sessions
+  }
+
+  get leaderEpoch(): LeaderEpoch {
+    return this.log.leaderEpoch
+  }
+
+  get endOffset(): number {
+    return this.log.readableEnd(readsCommitted(this.#options.rules()))
+  }
+
+  get lacksMemory(): boolean {
+    return this.#options.memory.isShort
+  }
+
+  get isLoaded(): boolean {
+    return this.state !== undefined && this.#unconfirmed === 0
+  }
+
+  /** Where a fetch would read; undefined = it would get nothing now. */
+  get fetchOffset(): number | undefined {
+    if (!this.isLoaded || this.closed !== undefined || this.#isReading) return undefined
+    return fetchOffsetOf(this.state!, this.endOffset, this.lacksMemory)
+  }
+
+  // --- sessions
+
+  /** The group may have been empty, and its offsets altered, since the last session. */
+  join(): void {
+    this.#sessions++
+    this.#idleTimer?.cancel()
+    if (this.state !== undefined && ++this.#unconfirmed === 1) void this.#confirm()
+  }
+
+  leave(): void {
+    if (--this.#sessions === 0 && this.closed === undefined) this.#closeWhenIdle()
+  }
+
+  /** The session of a member has ended. */
+  releaseAll(memberId: string): void {
+    if (this.state === undefined || this.closed !== undefined) return
+    this.state.releaseAll(memberId)
+    this.#changed()
+  }
+
+  // --- records
+
+  /** Brings the state up to the present. */
+  advance(now: Now): void {
+    const { state } = this
+    if (state === undefined || this.closed !== undefined) return
+    state.rules = this.#options.rules()
+    const { logStartOffset } = this.log
+    if (state.idleMs(now) > 0 && logStartOffset <= state.logStartOffset) return
+    state.advance(now, logStartOffset)
+    this.#changed()
+  }
+
+  /** Reads at `fetchOffset`, and acquires what it finds. Resolves with whether another read could bring more. */
+  async take(fetchOffset: number, taking: Taking): Promise<Result<boolean, Refusal>> {
+    const { ports } = this.#options
+    const { delivery, delivered, room } = taking
+    const state = this.state!
+    const readCommitted = readsCommitted(state.rules)
+    const wantedBytes = Math.ceil(Math.min(delivery.recordsLeft, state.locksLeft) * this.#bytesPerRecord * 1.25)
+    const maxBytes = Math.min(taking.maxBytes, Math.max(READ_BYTES.min, Math.min(READ_BYTES.max, wantedBytes)))
+    const beganMs = ports.clock.monotonicMs()
+    this.#isReading = true
+    const { errorCode, records, aborted } = await readLog(ports.replicas, this.key, {
+      fetchOffset,
+      maxBytes,
+      readCommitted,
+      room
+    })
+    this.#isReading = false
+    const now = nowOf(ports.clock)
+    this.meters.readTimeMs.observe(now.monotonicMs - beganMs)
+    if (this.closed !== undefined) return ok(false)
+    this.advance(now)
+    if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return ok(fetchOffset < this.log.logStartOffset)
+    if (errorCode !== ErrorCode.NONE) return err({ errorCode, errorMessage: errorInfo(errorCode).message })
+    if (!taking.isWanted() || records.length === 0 || (records.length > taking.maxBytes && !taking.isFirst))
+      return ok(false)
+    const before = delivery.records
+    const read = { fetchOffset, records, aborted }
+    deliver(state, read, { delivery, delivered, now, lacksMemory: this.lacksMemory })
+    this.#bytesPerRecord = batchBytesOf(records) / Math.max(1, recordCountOf(records))
+    this.#changed()
+    return ok(delivery.records > before || this.fetchOffset !== fetchOffset)
+  }
+
+  /** Resolves when they are saved. */
+  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<Refusal | undefined> {
+    const now = nowOf(this.#options.ports.clock)
+    this.advance(now)
+    const { state } = this
+    if (state === undefined) return Promise.resolve(notHeld(acknowledgements[0]!.firstOffset))
+    const refusal = state.acknowledge(memberId, acknowledgements, now)
+    if (refusal !== undefined) return Promise.resolve(refusal)
+    this.meters.acknowledged(acknowledgements)
+    const onlyRenews = acknowledgements.every(({ type }) => type === AcknowledgeType.renew)
+    const saved = onlyRenews ? Promise.resolve(undefined) : this.persister.saved(state)
+    this.#changed()
+    return saved
+  }
+
+  /** One fetch at a time is woken. When it is done, it wakes the next one. */
+  wakeNext(): void {
+    if (this.waiters.size === 0 || this.fetchOffset === undefined) return
+    for (const waiter of this.waiters) if (waiter.wake()) return
+  }
+
+  // --- the log
+
+  moved(): void {
+    this.wakeNext()
+  }
+
+  lost(): void {
+    this.close(FETCH_REFUSALS['other-leader'])
+  }
+
+  // --- its life
+
+  /** All locks end. Fetches get `refusal`, or else read the state anew. */
+  close(refusal: Refusal | undefined): void {
+    if (this.closed !== undefined) return
+    this.closed = { refusal }
+    this.log.unwatch(this)
+    this.persister.close(refusal ?? notLeader('The offsets of the group were changed'))
+    this.deadLetters.close()
+    this.#pauses.close()
+    this.#timer?.timer.cancel()
+    this.#idleTimer?.cancel()
+    this.#options.memory.change(-this.#ranges)
+    this.#options.onClosed(this)
+    this.#wakeAll()
+  }
+
+  #wakeAll(): void {
+    for (const waiter of this.waiters) waiter.wake()
+  }
+
+  async #load(): Promise<void> {
+    const { ports, rules, meters } = this.#options
+    const beganMs = ports.clock.monotonicMs()
+    const loaded = await this.persister.load(rules)
+    if (loaded === undefined || this.closed !== undefined) return
+    const state = new ShareState({ ...loaded, rules: rules(), observer: meters })
+    // If the next leader had to choose the start again, `latest` would skip what is written in between.
+    while (state.needsSave && this.closed === undefined) await this.persister.saved(state)
+    if (this.closed !== undefined) return
+    if (state.startOffset > this.log.logEndOffset) {
+      const fields = { ...this.key, startOffset: state.startOffset, logEndOffset: this.log.logEndOffset }
+      ports.logger.warn(
+        fields,
+        'a share group starts beyond the end of the log, and skips all records up to there. `gregor groups reset-offsets` moves it'
+      )
+    }
+    this.state = state
+    meters.loadTimeMs.observe(ports.clock.monotonicMs() - beganMs)
+    this.advance(nowOf(ports.clock))
+    this.#changed()
+    this.#wakeAll()
+  }
+
+  async #confirm(): Promise<void> {
+    while (this.#unconfirmed > 0) {
+      const asked = this.#unconfirmed
+      if (!(await this.persister.confirm())) return
+      this.#unconfirmed -= asked
+    }
+    this.#wakeAll()
+  }
+
+  /** Does what a change of the state asks for. */
+  #changed(): void {
+    const { state } = this
+    if (state === undefined || this.closed !== undefined) return
+    this.#options.memory.change(state.window.open.size - this.#ranges)
+    this.#ranges = state.window.open.size
+    this.persister.save(state)
+    this.deadLetters.write(state)
+    this.#setTimer(state)
+    this.wakeNext()
+  }
+
+  /** It stays set when its reason ends early: firing in vain is cheaper than setting it for each lock. */
+  #setTimer(state: ShareState): void {
+    const { clock, scheduler } = this.#options.ports
+    const now = nowOf(clock)
+    const delayMs = Math.max(1, Math.ceil(state.idleMs(now)))
+    if (now.monotonicMs + delayMs >= (this.#timer?.atMs ?? Infinity) - 1) return
+    this.#timer?.timer.cancel()
+    const timer = scheduler.after(delayMs, () => {
+      this.#timer = undefined
+      this.advance(nowOf(clock))
+      if (this.closed === undefined) this.#setTimer(state)
+    })
+    this.#timer = { timer, atMs: now.monotonicMs + delayMs }
+  }
+
+  #closeWhenIdle(): void {
+    this.#idleTimer = this.#options.ports.scheduler.after(IDLE_MS, () => {
+      const { acquired = 0, backoff = 0, archiving = 0 } = this.state?.window.counts ?? {}
+      if (this.persister.isSaving || acquired + backoff + archiving > 0) this.#closeWhenIdle()
+      else this.close(undefined)
+    })
+  }
+}

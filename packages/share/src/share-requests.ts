@@ -1,0 +1,229 @@
+import { err, type LeaderEpoch, ok, type Result } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import { type AcknowledgementBatch, invalid, readAcknowledgements, type Refusal } from './core/acknowledgements.ts'
+import type { AcquiredRange } from './core/delivery.ts'
+import { notHeld } from './core/share-state.ts'
+import { type FetchLimits, ShareFetch } from './share-fetch.ts'
+import { refusalWhileOff, type SharePartitionManager } from './share-partition-manager.ts'
+import { nameOf, type ShareSession, type TopicPartition } from './share-session.ts'
+import { type Member, SessionEpoch } from './share-sessions.ts'
+
+export interface RequestedPartition extends TopicPartition {
+  readonly acknowledgementBatches: readonly AcknowledgementBatch[]
+}
+
+export interface AcknowledgeRequest extends Member {
+  readonly epoch: number
+  readonly isRenewAck: boolean
+  readonly partitions: readonly RequestedPartition[]
+  /** Why the member may not read a partition; undefined = it may. */
+  readonly refusalOf: (partition: TopicPartition) => Refusal | undefined
+}
+
+export interface FetchRequest extends AcknowledgeRequest {
+  readonly forgotten: readonly TopicPartition[]
+  readonly limits: FetchLimits
+}
+
+export interface PartitionAnswer extends TopicPartition {
+  acknowledgeRefusal?: Refusal | undefined
+  fetchRefusal?: Refusal
+  /** The epoch in which this broker began to serve the group. */
+  leaderEpoch?: LeaderEpoch | undefined
+  /** Runs of whole batches. */
+  batches?: readonly Buffer[]
+  acquired?: readonly AcquiredRange[]
+}
+
+/** A refusal concerns the whole request. */
+export type ShareAnswer = Result<{ readonly partitions: readonly PartitionAnswer[]; readonly lockMs: number }, Refusal>
+
+/** As in Kafka: a uuid with dashes fits. */
+const MEMBER_ID_LENGTH_MAX = 36
+/** A session keeps partitions that this broker has not heard of, since its metadata may lag. But not any number. */
+const UNKNOWN_PARTITIONS_MAX = 1000
+
+/** Serves ShareAcknowledge. */
+export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareAnswer> {
+  const session =
+    request.epoch === SessionEpoch.initial
+      ? err(checkMember(manager, request) ?? cannotOpen)
+      : continueSession(manager, request)
+  if (!session.ok) return session
+  const answers = new Answers(manager, request.groupId)
+  await acknowledgeAll(manager, session.value, request, answers)
+  return answers.done()
+}
+
+/** Serves ShareFetch. The acknowledgements come first: what they free can be part of the same response. */
+export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareAnswer> {
+  const { epoch, limits } = request
+  const found = epoch === SessionEpoch.initial ? openSession(manager, request) : continueSession(manager, request)
+  if (!found.ok) {
+    // Otherwise the client would ask again at once.
+    if (found.error.errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) await waitOut(manager, request)
+    return found
+  }
+  const session = found.value
+  const refusal = updateSession(manager, session, request)
+  if (refusal !== undefined) return err(refusal)
+  const answers = new Answers(manager, request.groupId)
+  await acknowledgeAll(manager, session, request, answers)
+  if (epoch !== SessionEpoch.final && !request.isRenewAck && limits.maxRecords > 0)
+    await fetchAll(manager, session, request, answers)
+  return answers.done()
+}
+
+const cannotOpen: Refusal = {
+  errorCode: ErrorCode.INVALID_SHARE_SESSION_EPOCH,
+  errorMessage: 'Only a ShareFetch can open a share session'
+}
+
+function checkMember(manager: SharePartitionManager, { groupId, holder: { memberId } }: Member): Refusal | undefined {
+  if (!manager.isOn) return refusalWhileOff
+  if (groupId === '') return invalid('The request must name its share group')
+  if (memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
+    return invalid(`A member id has 1 to ${MEMBER_ID_LENGTH_MAX} characters`)
+  }
+  return undefined
+}
+
+function openSession(manager: SharePartitionManager, request: FetchRequest): Result<ShareSession, Refusal> {
+  const refusal = checkMember(manager, request)
+  if (refusal !== undefined) return err(refusal)
+  if (request.partitions.some(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)) {
+    return err(invalid('The ShareFetch that opens a share session cannot acknowledge records'))
+  }
+  return manager.sessions.open(request, manager.ports.settings()['group.share.max.share.sessions'])
+}
+
+function continueSession(manager: SharePartitionManager, request: AcknowledgeRequest): Result<ShareSession, Refusal> {
+  const refusal = checkMember(manager, request)
+  return refusal === undefined ? manager.sessions.next(request, request.epoch) : err(refusal)
+}
+
+function updateSession(
+  manager: SharePartitionManager,
+  session: ShareSession,
+  request: FetchRequest
+): Refusal | undefined {
+  const sizeBefore = session.partitions.size
+  for (const partition of request.partitions) session.add(partition)
+  const hasGrown = session.partitions.size > sizeBefore
+  for (const partition of request.forgotten) session.forget(partition)
+  if (!hasGrown || session.partitions.size <= UNKNOWN_PARTITIONS_MAX) return undefined
+  const { image } = manager.ports.metadata
+  const unknown = [...session.partitions.values()].filter(
+    ({ topicId, partition }) => image.partition(topicId, partition) === undefined
+  )
+  if (unknown.length <= UNKNOWN_PARTITIONS_MAX) return undefined
+  manager.sessions.close(session)
+  return invalid(`The share session has ${unknown.length} partitions that do not exist, and is closed`)
+}
+
+/** Resolves when they are saved. The last request of a session releases the records that it does not acknowledge. */
+async function acknowledgeAll(
+  manager: SharePartitionManager,
+  session: ShareSession,
+  request: AcknowledgeRequest,
+  answers: Answers
+): Promise<void> {
+  const saves = request.partitions
+    .filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
+    .map(async (requested) => {
+      const answer = answers.of(requested)
+      const refusal = request.refusalOf(requested) ?? (await acknowledgeOne(manager, request, requested))
+      answer.acknowledgeRefusal ??= refusal
+    })
+  if (request.epoch === SessionEpoch.final) manager.sessions.close(session)
+  await Promise.all(saves)
+}
+
+function acknowledgeOne(
+  manager: SharePartitionManager,
+  { groupId, holder, isRenewAck }: AcknowledgeRequest,
+  { topicId, partition, acknowledgementBatches }: RequestedPartition
+): Promise<Refusal | undefined> {
+  const read = readAcknowledgements(acknowledgementBatches, isRenewAck)
+  if (!read.ok) return Promise.resolve(read.error)
+  const key = { groupId, topicId, partition }
+  const found = manager.find(key)
+  if (found !== undefined) return found.acknowledge(holder.memberId, read.value)
+  const log = manager.findLog(key)
+  return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
+}
+
+async function fetchAll(
+  manager: SharePartitionManager,
+  session: ShareSession,
+  request: FetchRequest,
+  answers: Answers
+): Promise<void> {
+  let { limits } = request
+  const entries = [...session.partitions.values()].filter((entry) => {
+    const refusal = request.refusalOf(entry)
+    if (refusal !== undefined) answers.of(entry).fetchRefusal = refusal
+    return refusal === undefined
+  })
+  // An error is told at once.
+  if (entries.length < session.partitions.size) limits = { ...limits, deadlineMs: -Infinity }
+  const priority = manager.rulesOf(session.groupId).config['share.topic.priority']
+  const { ports, open } = manager
+  const { delivered, refused } = await new ShareFetch({
+    ports,
+    session,
+    entries,
+    limits,
+    priority,
+    open,
+    onGone: request.onGone
+  }).run()
+  for (const [entry, refusal] of refused) answers.of(entry).fetchRefusal = refusal
+  for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
+    const answer = Object.assign(answers.of(key), { batches, acquired, leaderEpoch })
+    // The next fetch meets the error again, and clients drop the records of a partition that has one.
+    delete answer.fetchRefusal
+  }
+}
+
+function waitOut(
+  { ports: { clock, scheduler } }: SharePartitionManager,
+  { limits, onGone }: FetchRequest
+): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel()
+      release()
+      resolve()
+    }
+    const timer = scheduler.after(Math.max(0, limits.deadlineMs - clock.monotonicMs()), end)
+    const release = onGone(end)
+  })
+}
+
+/** What a response says about its partitions. It leaves out those with nothing to say. */
+class Answers {
+  readonly #manager: SharePartitionManager
+  readonly #groupId: string
+  readonly #answers = new Map<string, PartitionAnswer>()
+
+  constructor(manager: SharePartitionManager, groupId: string) {
+    this.#manager = manager
+    this.#groupId = groupId
+  }
+
+  of({ topicId, partition }: TopicPartition): PartitionAnswer {
+    const name = nameOf({ topicId, partition })
+    const known = this.#answers.get(name)
+    if (known !== undefined) return known
+    const leaderEpoch = this.#manager.find({ groupId: this.#groupId, topicId, partition })?.leaderEpoch
+    const answer = { topicId, partition, leaderEpoch }
+    this.#answers.set(name, answer)
+    return answer
+  }
+
+  done(): ShareAnswer {
+    const lockMs = this.#manager.rulesOf(this.#groupId).config['share.record.lock.duration.ms']
+    return ok({ partitions: [...this.#answers.values()], lockMs })
+  }
+}

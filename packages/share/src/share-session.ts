@@ -1,0 +1,84 @@
+import type { PartitionIndex, Result, TopicId } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
+import type { Refusal } from './core/acknowledgements.ts'
+import type { Holder } from './reports.ts'
+import type { SharePartition } from './share-partition.ts'
+
+export interface TopicPartition {
+  readonly topicId: TopicId
+  readonly partition: PartitionIndex
+}
+
+export const nameOf = ({ topicId, partition }: TopicPartition): string => `${topicId}:${partition}`
+
+/** A partition that a session fetches. */
+export interface SessionPartition extends TopicPartition {
+  /** Which the session has joined, if this broker could serve it. */
+  joined: SharePartition | undefined
+}
+
+export type OpenPartition = (key: SharePartitionKey) => Result<SharePartition, Refusal>
+
+/** The partitions that a member fetches from this broker, and those in which it has acquired records (KIP-932). */
+export class ShareSession {
+  readonly groupId: string
+  readonly holder: Holder
+  readonly partitions = new Map<string, SessionPartition>()
+  readonly holding = new Set<SharePartition>()
+  /** That of its next request. */
+  epoch = 1
+  /** Counts its fetches, so that each begins with another partition. */
+  fetches = 0
+  isClosed = false
+  /** Called once when it closes. */
+  readonly onClosed = new Set<() => void>()
+
+  constructor(groupId: string, holder: Holder) {
+    this.groupId = groupId
+    this.holder = holder
+  }
+
+  add(partition: TopicPartition): void {
+    const name = nameOf(partition)
+    if (this.partitions.has(name)) return
+    this.partitions.set(name, { topicId: partition.topicId, partition: partition.partition, joined: undefined })
+  }
+
+  /** The member keeps its locks there. */
+  forget(partition: TopicPartition): void {
+    const name = nameOf(partition)
+    const entry = this.partitions.get(name)
+    if (entry === undefined) return
+    this.partitions.delete(name)
+    this.part(entry)
+  }
+
+  /** Another request may have forgotten it. */
+  has(entry: SessionPartition): boolean {
+    return this.partitions.get(nameOf(entry)) === entry
+  }
+
+  join(entry: SessionPartition, partition: SharePartition): void {
+    entry.joined = partition
+    partition.join()
+  }
+
+  /** Leaves the share partition of an entry. */
+  part(entry: SessionPartition): void {
+    const { joined } = entry
+    entry.joined = undefined
+    joined?.leave()
+    if (joined?.closed !== undefined) this.holding.delete(joined)
+  }
+
+  /** Its records are released, unless the member goes on in `successor`. */
+  close(successor?: ShareSession): void {
+    this.isClosed = true
+    for (const partition of this.holding) {
+      if (successor === undefined) partition.releaseAll(this.holder.memberId)
+      else successor.holding.add(partition)
+    }
+    for (const entry of this.partitions.values()) this.part(entry)
+    for (const task of this.onClosed) task()
+  }
+}

@@ -1,0 +1,154 @@
+import { type LeaderEpoch, NO_EPOCH } from '@gregor/base'
+import type { SavedState, SharePartitionKey, StateOutcome } from '@gregor/coordinator'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { OffsetSpec } from '@gregor/replication'
+import type { Refusal } from './core/acknowledgements.ts'
+import { nowOf } from './core/now.ts'
+import { resetTimestamp } from './core/offset-reset.ts'
+import { type GroupRules, readsCommitted } from './core/rules.ts'
+import type { ShareState } from './core/share-state.ts'
+import type { Pauses } from './pauses.ts'
+import type { SharePorts } from './ports.ts'
+
+/** Why this leader must not use the state any more. */
+export type Fencing = 'other-leader' | 'state-replaced' | 'no-state'
+
+const FENCINGS = new Map<number, Fencing>([
+  [ErrorCode.FENCED_LEADER_EPOCH, 'other-leader'],
+  [ErrorCode.FENCED_STATE_EPOCH, 'state-replaced'],
+  [ErrorCode.INVALID_REQUEST, 'no-state'],
+  [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'no-state']
+])
+
+export interface StatePersisterOptions {
+  readonly ports: Pick<SharePorts, 'clock' | 'logger' | 'replicas' | 'shareStates'>
+  readonly key: SharePartitionKey
+  readonly leaderEpoch: LeaderEpoch
+  readonly pauses: Pauses
+  readonly onSaved: () => void
+  readonly onFenced: (fencing: Fencing) => void
+}
+
+/**
+ * Reads and writes the state of one share partition at its coordinator. One write is under way at a time, and the next one has all
+ * that changed meanwhile. What fails is tried again until the coordinator fences this leader.
+ */
+export class StatePersister {
+  readonly #options: StatePersisterOptions
+  #stateEpoch = -1
+  #isSaving = false
+  #closedBy: Refusal | undefined
+  /** Those who wait for the next write. */
+  #waiting: ((refusal: Refusal | undefined) => void)[] = []
+  /** Why the last call failed. */
+  problem: string | undefined
+
+  constructor(options: StatePersisterOptions) {
+    this.#options = options
+  }
+
+  get isSaving(): boolean {
+    return this.#isSaving
+  }
+
+  /** The saved state, and where the group begins. Undefined = it is closed or fenced. */
+  async load(rules: () => GroupRules): Promise<{ saved: SavedState; startOffset: number } | undefined> {
+    const { ports, key, leaderEpoch } = this.#options
+    const saved = await this.#insist(() => ports.shareStates.read(key, leaderEpoch))
+    if (saved === undefined) return undefined
+    this.#stateEpoch = saved.stateEpoch
+    const startOffset = saved.startOffset >= 0 ? saved.startOffset : await this.#chooseStart(rules())
+    return startOffset === undefined ? undefined : { saved, startOffset }
+  }
+
+  /** Nobody tells a leader that offsets were altered or deleted. Resolves with whether the state is still that which it has read. */
+  async confirm(): Promise<boolean> {
+    const { ports, key, leaderEpoch, onFenced } = this.#options
+    const summary = await this.#insist(() => ports.shareStates.readSummary(key))
+    if (summary === undefined) return false
+    if (summary.stateEpoch === this.#stateEpoch && summary.leaderEpoch === leaderEpoch) return true
+    onFenced(summary.leaderEpoch > leaderEpoch ? 'other-leader' : 'state-replaced')
+    return false
+  }
+
+  /** Saves what has changed. */
+  save(state: ShareState): void {
+    if (!this.#isSaving && this.#closedBy === undefined && state.needsSave) void this.#saveAll(state)
+  }
+
+  /** Resolves when the changes until now are saved, or the attempt has failed. They are saved later then. */
+  saved(state: ShareState): Promise<Refusal | undefined> {
+    if (this.#closedBy !== undefined || !state.needsSave) return Promise.resolve(this.#closedBy)
+    const outcome = new Promise<Refusal | undefined>((resolve) => this.#waiting.push(resolve))
+    this.save(state)
+    return outcome
+  }
+
+  /** A write that is under way is still answered by its outcome. */
+  close(refusal: Refusal): void {
+    this.#closedBy = refusal
+    for (const answer of this.#waiting.splice(0)) answer(refusal)
+  }
+
+  async #saveAll(state: ShareState): Promise<void> {
+    this.#isSaving = true
+    while (this.#closedBy === undefined && state.needsSave) await this.#insist(() => this.#write(state))
+    this.#isSaving = false
+  }
+
+  async #write(state: ShareState): Promise<StateOutcome> {
+    const { ports, key, leaderEpoch, onSaved } = this.#options
+    const waiting = this.#waiting.splice(0)
+    const save = state.beginSave()
+    const outcome = await ports.shareStates.write(key, { ...save.state, stateEpoch: this.#stateEpoch, leaderEpoch })
+    for (const answer of waiting) answer(refusalOf(outcome))
+    if (outcome.errorCode !== ErrorCode.NONE) state.notSaved(save)
+    else if (this.#closedBy === undefined) {
+      state.saved(save, nowOf(ports.clock))
+      onSaved()
+    }
+    return outcome
+  }
+
+  async #chooseStart(rules: GroupRules): Promise<number | undefined> {
+    const { ports, key, pauses } = this.#options
+    let timestamp = resetTimestamp(rules.config['share.auto.offset.reset'], ports.clock.wallMs())
+    for (let failures = 1; ; failures++) {
+      const entry = { topicId: key.topicId, partition: key.partition, timestamp, currentLeaderEpoch: NO_EPOCH }
+      const { errorCode, offset } = await ports.replicas.listOffset(entry, { readCommitted: readsCommitted(rules) })
+      if (errorCode === ErrorCode.NONE && offset >= 0) return offset
+      // No record is that new.
+      if (errorCode === ErrorCode.NONE) timestamp = OffsetSpec.latest
+      else if (!(await pauses.after(failures))) return undefined
+    }
+  }
+
+  /** Undefined = it is closed or fenced. */
+  async #insist<Outcome extends StateOutcome>(call: () => Promise<Outcome>): Promise<Outcome | undefined> {
+    const { ports, key, pauses, onFenced } = this.#options
+    for (let failures = 1; ; failures++) {
+      const outcome = await call()
+      if (this.#closedBy !== undefined) return undefined
+      const fencing = FENCINGS.get(outcome.errorCode)
+      if (fencing !== undefined) return void onFenced(fencing)
+      this.problem = outcome.errorCode === ErrorCode.NONE ? undefined : problemOf(outcome)
+      if (this.problem === undefined) return outcome
+      if (failures === 1)
+        ports.logger.warn({ ...key }, `a share group waits for its share coordinator: ${this.problem}`)
+      if (!(await pauses.after(failures))) return undefined
+    }
+  }
+}
+
+const problemOf = ({ errorCode, errorMessage }: StateOutcome): string => errorMessage ?? errorInfo(errorCode).message
+
+/** What a member is told whose acknowledgements this write had. */
+function refusalOf(outcome: StateOutcome): Refusal | undefined {
+  if (outcome.errorCode === ErrorCode.NONE) return undefined
+  if (FENCINGS.has(outcome.errorCode)) {
+    const errorMessage = 'The partition has another leader, or the offsets of the group were changed'
+    return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage }
+  }
+  const errorMessage = `The acknowledgements are not saved yet, so the records may be delivered again: ${problemOf(outcome)}`
+  return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage }
+}

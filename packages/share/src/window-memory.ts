@@ -1,0 +1,20 @@
+/** What a range takes at most, with its places in lists and in the order of keys. */
+const RANGE_BYTES = 180
+
+/** Counts the ranges in the windows of all share partitions. When it is short, large windows stop growing. */
+export class WindowMemory {
+  readonly #rangesMax: number
+  #ranges = 0
+
+  constructor(bytesMax: number) {
+    this.#rangesMax = bytesMax / RANGE_BYTES
+  }
+
+  get isShort(): boolean {
+    return this.#ranges > this.#rangesMax
+  }
+
+  change(ranges: number): void {
+    this.#ranges += ranges
+  }
+}
