@@ -104,6 +104,7 @@ export type GroupPort = Pick<
   | 'listGroups'
   | 'deleteGroups'
   | 'deleteOffsets'
+  | 'shareGroups'
 >
 
 /** The transactions that this broker coordinates. No method rejects. */

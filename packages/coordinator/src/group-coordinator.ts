@@ -37,9 +37,10 @@ import { consumerDescribeFailure } from './group/consumer/describe.ts'
 import { heartbeatFailure } from './group/consumer/responses.ts'
 import { deleteResult } from './group/delete-group.ts'
 import { describeFailure } from './group/describe.ts'
+import type { GroupOutput } from './group/events.ts'
 import { GroupCore } from './group/group-core.ts'
 import { createGroupObserver } from './group/group-observer.ts'
-import type { GroupHistory, GroupInput } from './group/inputs.ts'
+import type { GroupClient, GroupHistory, GroupInput } from './group/inputs.ts'
 import { countGroups, measureGroups, type GroupRuntime } from './group/measure.ts'
 import { newMemberUuid } from './group/member-ids.ts'
 import { commitFailure } from './group/offsets/append-offsets.ts'
@@ -48,15 +49,18 @@ import { fromSingleGroup, offsetFetchFailure, toSingleGroup } from './group/offs
 import { groupRecordCodec } from './group/record-codec.ts'
 import { checkGroupId, checkJoin, checkOffsetsGroupId, checkSync } from './group/request-checks.ts'
 import type { GroupSettings } from './group/settings.ts'
+import { runStateTask } from './group/share/state-calls.ts'
 import type { ClusterView } from './group/cluster-view.ts'
 import { LagMeter, type LagPorts } from './lag/lag-meter.ts'
 import { positionsOf } from './lag/positions.ts'
 import { groupCoordinatorMetrics } from './metrics.ts'
 import type { EndTransactionMarker } from './runtime/core.ts'
 import { partitionFor } from './runtime/partition-for.ts'
-import type { CoordinatorLog } from './runtime/ports.ts'
+import type { CoordinatorLog, RuntimeObserver } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
+import { ShareGroupRequests } from './share-group-requests.ts'
+import type { ShareStates } from './share/share-states.ts'
 
 interface GroupCoordinatorOptions {
   readonly settings: GroupSettings
@@ -65,6 +69,7 @@ interface GroupCoordinatorOptions {
   readonly log: CoordinatorLog
   /** Access to the leaders of partitions. Without it, the lag of groups is not measured. */
   readonly lag?: LagPorts
+  readonly shareStates: ShareStates
   /** The number of partitions of __consumer_offsets; 0 while the topic does not exist. */
   readonly partitionCount: () => number
   readonly clock: Clock
@@ -74,41 +79,40 @@ interface GroupCoordinatorOptions {
   readonly metrics: Metrics
 }
 
-/** The client that sent a request. DescribeGroups shows it for each member. */
-export interface GroupClient {
-  readonly clientId: string
-  /** In Kafka's form: "/127.0.0.1". */
-  readonly clientHost: string
-  /** Whether a pattern of the client matches a topic; undefined = any topic. */
-  readonly seesTopic?: (topic: string) => boolean
-}
-
 /**
  * Coordinates the groups whose partition of __consumer_offsets this broker leads: classic groups, consumer groups
- * (KIP-848) and committed offsets. Every method resolves with a complete response, which may carry an error
- * (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE); none rejects. Callers check authorization
- * and translate topic ids into names.
+ * (KIP-848), share groups (KIP-932) and committed offsets. Every method resolves with a complete response, which may
+ * carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE); none rejects. Callers check
+ * authorization and translate topic ids into names.
  */
 export class GroupCoordinator {
+  readonly shareGroups: ShareGroupRequests
   private readonly options: GroupCoordinatorOptions
   private readonly runtime: GroupRuntime
   private readonly committedOffsets: { inc(by?: number): void }
   private closed = false
 
   constructor(options: GroupCoordinatorOptions) {
-    const { settings, cluster, logger, metrics } = options
+    const { settings, cluster, metrics } = options
     this.options = options
     this.committedOffsets = metrics.counter(groupCoordinatorMetrics.offsetCommits)
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: () => new GroupCore({ settings, cluster }),
       codec: groupRecordCodec,
-      observer: createGroupObserver(logger, metrics)
+      observer: this.createObserver()
     })
+    const ports = { topics: cluster.topics, states: options.shareStates, lag: options.lag }
+    this.shareGroups = new ShareGroupRequests({ ...cluster, ...ports, ask: (...request) => this.ask(...request) })
     measureGroups(metrics, this.runtime)
     if (options.lag !== undefined) {
       const groupsMax = settings['group.lag.metrics.groups.max']
-      new LagMeter({ ...options, ports: options.lag, groups: () => positionsOf(this.runtime), groupsMax }).start()
+      new LagMeter({
+        ...options,
+        ports: options.lag,
+        groups: () => positionsOf(this.runtime, ports),
+        groupsMax
+      }).start()
     }
   }
 
@@ -338,6 +342,19 @@ export class GroupCoordinator {
       input: (requestId) => ({ type: 'offset-delete', requestId, request }),
       failure: offsetDeleteFailure
     })
+  }
+
+  /** Runs the tasks of share groups, and passes their outcomes back. Everything else is logged and counted. */
+  private createObserver(): RuntimeObserver<GroupOutput> {
+    const { logger, metrics, shareStates } = this.options
+    const observer = createGroupObserver(logger, metrics)
+    const event = (output: GroupOutput, partition: number): void => {
+      if (output.type !== 'share-task') return observer.event(output, partition)
+      void runStateTask(shareStates, output).then((outcomes) =>
+        this.runtime.inject(partition, { type: 'share-task-done', task: output, outcomes })
+      )
+    }
+    return { ...observer, event }
   }
 
   private ask<Response>(

@@ -1,4 +1,5 @@
-export { GroupCoordinator, type GroupClient } from './group-coordinator.ts'
+export { GroupCoordinator } from './group-coordinator.ts'
+export type { GroupClient } from './group/inputs.ts'
 export type { GroupSettings } from './group/settings.ts'
 export type { ClusterView, TopicView } from './group/cluster-view.ts'
 export type { LagPorts } from './lag/lag-meter.ts'

@@ -74,6 +74,17 @@ export const groupCoordinatorMetrics = defineMetrics({
     help: 'Consumer groups (KIP-848) that this broker coordinates, by state.',
     labels: ['state']
   },
+  shareRebalances: {
+    name: 'kafka_server_group_coordinator_metrics_share_group_rebalance_count',
+    type: 'counter',
+    help: 'New target assignments of share groups.'
+  },
+  shareGroups: {
+    name: 'kafka_server_group_coordinator_metrics_share_group_count',
+    type: 'gauge',
+    help: 'Share groups that this broker coordinates, by state.',
+    labels: ['state']
+  },
   membersRemoved: {
     name: 'gregor_group_coordinator_members_removed_total',
     type: 'counter',
@@ -83,13 +94,13 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: 'Records that a group has not committed yet, up to the last stable offsets of its partitions, as of the previous scrape.',
+    help: 'Records that a group has not committed yet, or a share group is not done with, up to the last stable offsets of its partitions, as of the previous scrape.',
     labels: ['group']
   },
   lagSeconds: {
     name: 'gregor_group_lag_seconds',
     type: 'gauge',
-    help: 'Age of the oldest batch that a group has not fully committed, as of the previous scrape.',
+    help: 'Age of the oldest batch that a group is not done with, as of the previous scrape.',
     labels: ['group']
   },
   lagGroupsLeftOut: {

@@ -5,19 +5,20 @@ import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 import { LeaveGroupApi } from '@gregor/protocol/messages/leave-group'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
+import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
+import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { BrokerProcess } from './broker-process.ts'
 
 /** The epoch of a member that leaves for good (KIP-848). */
 const leaving = -1
 
+/** By the type of the group. Any other is a classic one. */
+const removers: Readonly<Record<string, typeof removeMembers>> = { consumer: removeConsumers, share: removeWorkers }
+
 /** Deletes the groups that a broker coordinates. Resolves with the errors. */
 export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   const { errorCode, groups } = await broker.ask(ListGroupsApi, {})
-  await Promise.all(
-    groups.map(({ groupId, groupType }) =>
-      groupType === 'consumer' ? removeConsumers(broker, groupId) : removeMembers(broker, groupId)
-    )
-  )
+  await Promise.all(groups.map(({ groupId, groupType }) => (removers[groupType] ?? removeMembers)(broker, groupId)))
   const groupsNames = groups.map(({ groupId }) => groupId)
   const { results } = groupsNames.length === 0 ? { results: [] } : await broker.ask(DeleteGroupsApi, { groupsNames })
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
@@ -40,5 +41,13 @@ async function removeConsumers(broker: BrokerProcess, groupId: string): Promise<
     members.map(({ memberId, instanceId }) =>
       broker.ask(ConsumerGroupHeartbeatApi, { groupId, memberId, instanceId, memberEpoch: leaving })
     )
+  )
+}
+
+async function removeWorkers(broker: BrokerProcess, groupId: string): Promise<void> {
+  const described = await broker.ask(ShareGroupDescribeApi, { groupIds: [groupId], includeAuthorizedOperations: false })
+  const members = described.groups.flatMap((group) => group.members)
+  await Promise.all(
+    members.map(({ memberId }) => broker.ask(ShareGroupHeartbeatApi, { groupId, memberId, memberEpoch: leaving }))
   )
 }

@@ -6,6 +6,7 @@ import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quo
 import { AlterConfigsApi } from '@gregor/protocol/messages/alter-configs'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { AlterReplicaLogDirsApi } from '@gregor/protocol/messages/alter-replica-log-dirs'
+import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { CreateDelegationTokenApi } from '@gregor/protocol/messages/create-delegation-token'
@@ -14,6 +15,7 @@ import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteAclsApi } from '@gregor/protocol/messages/delete-acls'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
+import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
 import { ExpireDelegationTokenApi } from '@gregor/protocol/messages/expire-delegation-token'
@@ -104,7 +106,13 @@ export const describedChanges: ReadonlyMap<number, Describe> = new Map([
   ),
   changes(UnregisterBrokerApi, ({ brokerId }, { errorCode }) => [{ resource: `broker ${brokerId}`, errorCode }]),
   changes(AddRaftVoterApi, ({ voterId }, { errorCode }) => [{ resource: `voter ${voterId}`, errorCode }]),
-  changes(RemoveRaftVoterApi, ({ voterId }, { errorCode }) => [{ resource: `voter ${voterId}`, errorCode }])
+  changes(RemoveRaftVoterApi, ({ voterId }, { errorCode }) => [{ resource: `voter ${voterId}`, errorCode }]),
+  changes(AlterShareGroupOffsetsApi, (request, { errorCode, responses }) =>
+    ofShareOffsets(request, errorCode || errorOf(responses.flatMap(({ partitions }) => partitions)))
+  ),
+  changes(DeleteShareGroupOffsetsApi, (request, { errorCode, responses }) =>
+    ofShareOffsets(request, errorCode || errorOf(responses))
+  )
 ])
 
 interface Failable {
@@ -117,6 +125,14 @@ const ofTopic = ({ name, errorCode }: Failable & { readonly name: string }): Cha
   resource: `topic ${name}`,
   errorCode
 })
+
+function ofShareOffsets(
+  { groupId, topics }: { readonly groupId: string; readonly topics: readonly { readonly topicName: string }[] },
+  errorCode: number | undefined
+): readonly Change[] {
+  const details = `offsets of ${topics.map(({ topicName }) => topicName).join(', ')}`
+  return [{ resource: `group ${groupId}`, details, errorCode }]
+}
 
 /** These requests name a token by its secret. */
 function ofToken(_: unknown, { errorCode }: Failable): readonly Change[] {

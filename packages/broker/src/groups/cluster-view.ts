@@ -1,7 +1,7 @@
 import { TopicId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { ClusterView, TopicView } from '@gregor/coordinator'
-import type { MetadataImage, TopicImage } from '@gregor/metadata'
+import { finalizedLevel, type MetadataImage, shareGroupsAreOff, shareVersion, type TopicImage } from '@gregor/metadata'
 
 /** The topics and the configs of groups, as the newest metadata has them. */
 export function clusterView(image: MetadataImage): ClusterView {
@@ -16,7 +16,8 @@ export function clusterView(image: MetadataImage): ClusterView {
         for (const { name } of image.topics.values()) yield name
       }
     },
-    overrides: (groupId) => image.configOverrides(ConfigResourceType.group, groupId)
+    overrides: (groupId) => image.configOverrides(ConfigResourceType.group, groupId),
+    whyNoShareGroups: () => (finalizedLevel(image, shareVersion) === 0 ? shareGroupsAreOff : undefined)
   }
 }
 

@@ -1,6 +1,5 @@
-import { ErrorCode } from '@gregor/protocol'
 import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
-import { groupOperations } from '../metadata/authorized-operations.ts'
+import { undescribedGroup, withGroupOperations } from '../groups/described-groups.ts'
 import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 
@@ -8,8 +7,8 @@ import { serve } from '../requests/api-registry.ts'
  * ConsumerGroupDescribe: v0-1
  *
  * Behavior:
- * - Returns epochs, members and assignments of consumer groups (KIP-848) that this broker coordinates. Classic and unknown groups
- *   are GROUP_ID_NOT_FOUND.
+ * - Returns epochs, members and assignments of consumer groups (KIP-848) that this broker coordinates. Unknown groups and those
+ *   of other types are GROUP_ID_NOT_FOUND.
  *
  * Version notes:
  * - v1: which protocol a member uses (KIP-1099)
@@ -19,24 +18,9 @@ export const consumerGroupDescribeHandler = serve(
   ({ groups }: { readonly groups: Pick<GroupPort, 'describeConsumerGroups'> }) => ({
     handle: async (request) => {
       const response = await groups.describeConsumerGroups(request)
-      if (!request.includeAuthorizedOperations) return response
-      return {
-        groups: response.groups.map((group) =>
-          group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations: groupOperations } : group
-        )
-      }
+      return request.includeAuthorizedOperations ? { groups: response.groups.map(withGroupOperations) } : response
     },
-    failed: (failure, { groupIds }) => ({
-      groups: groupIds.map((groupId) => ({
-        ...failure,
-        groupId,
-        groupState: '',
-        groupEpoch: 0,
-        assignmentEpoch: 0,
-        assignorName: '',
-        members: []
-      }))
-    }),
+    failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => undescribedGroup(groupId, failure)) }),
     errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
   })
 )

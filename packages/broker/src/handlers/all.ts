@@ -28,9 +28,16 @@ import { createDelegationTokenAccess, describeDelegationTokenAccess } from '../a
 import {
   consumerGroupDescribeAccess,
   describeGroupsAccess,
-  listGroupsAccess
+  listGroupsAccess,
+  shareGroupDescribeAccess
 } from '../access/apis/group-descriptions.ts'
 import { shareRecordsAccess } from '../access/apis/share-records.ts'
+import {
+  alterShareGroupOffsetsAccess,
+  deleteShareGroupOffsetsAccess,
+  describeShareGroupOffsetsAccess,
+  shareGroupHeartbeatAccess
+} from '../access/apis/share-groups.ts'
 import {
   addOffsetsToTxnAccess,
   addPartitionsToTxnAccess,
@@ -103,10 +110,15 @@ import { getTelemetrySubscriptionsHandler } from './71-get-telemetry-subscriptio
 import { pushTelemetryHandler } from './72-push-telemetry.ts'
 import { listConfigResourcesHandler } from './74-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './75-describe-topic-partitions.ts'
+import { shareGroupHeartbeatHandler } from './76-share-group-heartbeat.ts'
+import { shareGroupDescribeHandler } from './77-share-group-describe.ts'
 import { shareFetchHandler } from './78-share-fetch.ts'
 import { shareAcknowledgeHandler } from './79-share-acknowledge.ts'
 import { addRaftVoterHandler } from './80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from './81-remove-raft-voter.ts'
+import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
 
@@ -196,10 +208,15 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(pushTelemetryHandler, anyone()),
   row(listConfigResourcesHandler, onCluster(cluster.describeConfigs)),
   row(describeTopicPartitionsHandler, describeTopicPartitionsAccess),
+  row(shareGroupHeartbeatHandler, shareGroupHeartbeatAccess),
+  row(shareGroupDescribeHandler, shareGroupDescribeAccess),
   row(shareFetchHandler, shareRecordsAccess()),
   row(shareAcknowledgeHandler, shareRecordsAccess()),
   row(addRaftVoterHandler, onCluster(cluster.alter)),
-  row(removeRaftVoterHandler, onCluster(cluster.alter))
+  row(removeRaftVoterHandler, onCluster(cluster.alter)),
+  row(describeShareGroupOffsetsHandler, describeShareGroupOffsetsAccess),
+  row(alterShareGroupOffsetsHandler, alterShareGroupOffsetsAccess),
+  row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess)
 ]
 
 /** What each API needs, by its key. */

@@ -134,6 +134,14 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   PushTelemetry: anyone,
   ListConfigResources: only(cluster.describeConfigs),
   DescribeTopicPartitions: only(topic.describe),
+  ShareGroupHeartbeat: [
+    { needs: [group.read], ask: (message) => ({ ...message, subscribedTopicNames: null }) },
+    { needs: [group.read, topic.describe], ask: (message) => ({ ...message, subscribedTopicNames: ['flights'] }) }
+  ],
+  ShareGroupDescribe: only(group.describe),
+  DescribeShareGroupOffsets: only(group.describe, topic.describe),
+  AlterShareGroupOffsets: only(group.read, topic.read),
+  DeleteShareGroupOffsets: only(group.delete, topic.read),
   AddRaftVoter: only(cluster.alter),
   RemoveRaftVoter: only(cluster.alter)
 }
@@ -173,5 +181,6 @@ export const leftOut: Readonly<Record<string, readonly Right[]>> = {
   DescribeTransactions: [topic.describe],
   ListTransactions: [transactionalId.describe],
   ConsumerGroupDescribe: [topic.describe],
+  ShareGroupDescribe: [topic.describe],
   DescribeDelegationToken: [delegationToken.describe, user.describeTokens]
 }

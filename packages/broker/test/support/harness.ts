@@ -84,9 +84,22 @@ export class Harness {
     this.replicas = new FakeReplicas(options.time)
     const time = options.time ?? this.time
     const random = { int: (below: number) => randomInt(below), bytes: (count: number) => randomBytes(count) }
+    this.brokers = new FakeBrokers(() =>
+      brokerRequestServer(this.registry, shareStateApis(this.ports.shareCoordinator))
+    )
+    const shareStates = new ShareStateClient({
+      metadata: this.cluster,
+      brokers: this.brokers,
+      controller: this.controller,
+      settings: this.config.values,
+      clock: time,
+      scheduler: time,
+      logger: this.logger
+    })
     this.groups = new GroupCoordinator({
       settings: this.config.values,
       cluster: clusterView(this.cluster.image),
+      shareStates,
       log: new MemoryCoordinatorLog(),
       partitionCount: () => this.cluster.image.topicByName('__consumer_offsets')?.partitions.length ?? 0,
       clock: time,
@@ -95,9 +108,6 @@ export class Harness {
       logger: this.logger,
       metrics: noMetrics
     })
-    this.brokers = new FakeBrokers(() =>
-      brokerRequestServer(this.registry, shareStateApis(this.ports.shareCoordinator))
-    )
     const shareCoordinator = new ShareCoordinator({
       settings: this.config.values,
       log: new MemoryCoordinatorLog(),
@@ -143,15 +153,7 @@ export class Harness {
       groups: this.groups,
       transactions: this.transactions,
       shareCoordinator,
-      shareStates: new ShareStateClient({
-        metadata: this.cluster,
-        brokers: this.brokers,
-        controller: this.controller,
-        settings: this.config.values,
-        clock: time,
-        scheduler: time,
-        logger: this.logger
-      }),
+      shareStates,
       brokers: this.brokers,
       logDirs: {
         paths: ['/a', '/b'],

@@ -36,6 +36,12 @@ export const shareGroupKeys = configKeys({
     'How long a member may be silent before it is removed.'
   ),
   'share.heartbeat.interval.ms': limited('heartbeat.interval.ms', 5000, 'How often members send heartbeats.'),
+  'share.assignment': stringKey({
+    defaultValue: 'simple',
+    allowed: ['simple', 'all'],
+    own: true,
+    doc: 'With simple, the partitions are divided among the members, as in Kafka. With all, each member reads all partitions of its topics, so an idle member gets work while others are slow or dead. share.topic.priority implies all.'
+  }),
   'share.assignment.interval.ms': intKey({
     defaultValue: 1000,
     min: 0,

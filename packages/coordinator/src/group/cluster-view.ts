@@ -18,4 +18,6 @@ type GroupOverrides = (groupId: string) => ReadonlyMap<string, string>
 export interface ClusterView {
   readonly topics: TopicsView
   readonly overrides: GroupOverrides
+  /** What clients are told while share groups are off; undefined while they are on. */
+  readonly whyNoShareGroups: () => string | undefined
 }

@@ -10,14 +10,16 @@ import type {
 import type { ClusterView } from './cluster-view.ts'
 import type { Assignment } from './consumer/assignment.ts'
 import { type ConsumerSoftState, createConsumerSoftState } from './consumer/soft-state.ts'
-import type { GroupEvent } from './events.ts'
+import type { GroupEvent, GroupOutput } from './events.ts'
 import { noteInHistory } from './history-events.ts'
 import type { GroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
 import type { GroupSettings } from './settings.ts'
+import { createShareSoftState, type ShareSoftState } from './share/soft-state.ts'
+import type { StateTask } from './share/state-calls.ts'
 import type { GroupsState } from './state.ts'
 
-export type GroupEffect = Effect<GroupRecord, GroupInput, GroupEvent>
+export type GroupEffect = Effect<GroupRecord, GroupInput, GroupOutput>
 
 /** What stays the same as long as this coordinator serves. */
 export interface GroupCoreOptions {
@@ -52,7 +54,15 @@ export class GroupContext {
   softStateOf(groupId: string): ConsumerSoftState {
     const { consumerSoftState } = this.state
     let softState = consumerSoftState.get(groupId)
-    if (softState === undefined) consumerSoftState.set(groupId, (softState = createConsumerSoftState()))
+    if (softState === undefined) consumerSoftState.set(groupId, (softState = createConsumerSoftState(groupId)))
+    return softState
+  }
+
+  /** The same for a share group. */
+  shareSoftStateOf(groupId: string): ShareSoftState {
+    const { shareSoftState } = this.state
+    let softState = shareSoftState.get(groupId)
+    if (softState === undefined) shareSoftState.set(groupId, (softState = createShareSoftState(groupId)))
     return softState
   }
 
@@ -88,6 +98,11 @@ export class GroupContext {
   emit(event: GroupEvent, held?: Assignment): void {
     noteInHistory(this, event, held)
     this.effects.push({ type: 'event', event })
+  }
+
+  /** Has the share coordinators called. Their outcomes come back as an input. */
+  run(task: StateTask): void {
+    this.effects.push({ type: 'event', event: task })
   }
 
   private completionOf({ answers = [], whenComplete }: GroupCompletion): Completion<GroupEffect> {

@@ -5,13 +5,16 @@ import { groupAnswer } from './answers.ts'
 import { GroupStateName } from './classic/classic-group.ts'
 import { groupTombstones } from './consumer/member-records.ts'
 import type { GroupContext } from './context.ts'
-import { groupStateOf } from './groups.ts'
+import { groupStateOf, groupTypeOf } from './groups.ts'
 import type { DeleteGroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
+import { deleteShareGroup } from './share/delete-group.ts'
 import { appendTombstones, offsetTombstones } from './tombstones.ts'
 
 /** DeleteGroups (key 42) for one group: deletes a group without members, with all its offsets. */
-export function deleteGroup(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
+export function deleteGroup(context: GroupContext, input: DeleteGroupInput): void {
+  const { groupId, requestId } = input
+  if (groupTypeOf(context.state, groupId) === 'share') return deleteShareGroup(context, input)
   const state = groupStateOf(context.state, groupId)
   if (state === GroupStateName.dead) {
     context.respond(requestId, deleteResult(groupId, ErrorCode.GROUP_ID_NOT_FOUND))

@@ -2,24 +2,25 @@ import { ErrorCode } from '@gregor/protocol'
 import type { DescribedGroup, DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import { GroupStateName, metadataOf, NO_ASSIGNMENT, type ClassicGroup } from './classic/classic-group.ts'
+import { OPERATIONS_NOT_ASKED } from './consumer/describe.ts'
 import type { GroupContext } from './context.ts'
 import { groupExists, groupIds, groupStateOf, groupTypeOf, protocolTypeOf } from './groups.ts'
 import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
 import { lastHeard } from './last-heard.ts'
 
-/** authorizedOperations if the client did not ask for it. Otherwise the request handler fills it in. */
-const OPERATIONS_NOT_ASKED = -(2 ** 31)
+const describedBy = { consumer: 'ConsumerGroupDescribe', share: 'ShareGroupDescribe' } as const
 /** From this version on, an unknown group is an error. Before, it is a group in state Dead (KIP-1043). */
 const GROUP_ID_NOT_FOUND_VERSION = 6
 
 /** DescribeGroups (key 15) for one group. */
 export function describeGroup(context: GroupContext, { groupId, requestId, version }: DescribeInput): void {
-  const isConsumerGroup = groupTypeOf(context.state, groupId) === 'consumer'
-  const state = isConsumerGroup ? GroupStateName.dead : groupStateOf(context.state, groupId)
+  const type = groupTypeOf(context.state, groupId)
+  const state = type === 'classic' ? groupStateOf(context.state, groupId) : GroupStateName.dead
   if (state === GroupStateName.dead && version >= GROUP_ID_NOT_FOUND_VERSION) {
-    const message = isConsumerGroup
-      ? `Group ${groupId} is not a classic group: describe it by ConsumerGroupDescribe`
-      : `Group ${groupId} not found.`
+    const message =
+      type === 'classic'
+        ? `Group ${groupId} not found.`
+        : `Group ${groupId} is not a classic group: describe it by ${describedBy[type]}`
     context.respond(requestId, describeFailure(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message))
     return
   }
@@ -29,7 +30,7 @@ export function describeGroup(context: GroupContext, { groupId, requestId, versi
     errorMessage: null,
     groupId,
     groupState: state,
-    protocolType: isConsumerGroup ? '' : protocolTypeOf(context.state, groupId),
+    protocolType: type === 'classic' ? protocolTypeOf(context.state, groupId) : '',
     protocolData: (state === GroupStateName.stable ? group?.protocolName : undefined) ?? '',
     members: group === undefined ? [] : describeMembers(group),
     authorizedOperations: OPERATIONS_NOT_ASKED

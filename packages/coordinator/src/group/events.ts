@@ -1,3 +1,5 @@
+import type { StateTask } from './share/state-calls.ts'
+
 /** Why a member was removed from its group. */
 export type RemovalCause =
   | 'session timeout'
@@ -35,7 +37,7 @@ export type GroupEvent =
       readonly errorCode: number
     }
   | {
-      readonly type: 'target-assigned'
+      readonly type: 'target-assigned' | 'share-target-assigned'
       readonly group: string
       readonly epoch: number
       readonly memberCount: number
@@ -48,9 +50,9 @@ export type GroupEvent =
       readonly instance: string | null
       readonly clientId: string
       readonly clientHost: string
-      readonly protocol: 'classic' | 'consumer'
+      readonly protocol: 'classic' | 'consumer' | 'share'
     }
-  /** The log refused a change to a consumer group, which was rolled back. */
+  /** The log refused a change to a consumer group or a share group, which was rolled back. */
   | { readonly type: 'change-refused'; readonly group: string; readonly errorCode: number }
   | { readonly type: 'became-empty'; readonly group: string; readonly generation: number }
   | {
@@ -72,6 +74,9 @@ export type GroupEvent =
       readonly epoch: number
       readonly memberCount: number
     }
+  /** The share coordinators did not make or delete all states of a share group. */
+  | { readonly type: 'share-states-failed'; readonly group: string; readonly reason: string }
+  | { readonly type: 'offsets-set'; readonly group: string; readonly count: number }
   | { readonly type: 'group-deleted'; readonly group: string; readonly cause: 'request' | 'expiry' }
   | {
       readonly type: 'offsets-removed'
@@ -79,3 +84,6 @@ export type GroupEvent =
       readonly count: number
       readonly cause: 'request' | 'expiry' | 'topic deletion'
     }
+
+/** What the core tells its driver. */
+export type GroupOutput = GroupEvent | StateTask

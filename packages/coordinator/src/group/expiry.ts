@@ -4,7 +4,7 @@ import { storeEmptyGroup } from './classic/rebalance.ts'
 import { topicsOfGroup } from './consumer/member-records.ts'
 import type { GroupContext } from './context.ts'
 import { appendDeletion, groupRecordTombstones } from './delete-group.ts'
-import { groupIds, groupStateOf } from './groups.ts'
+import { groupIds, groupStateOf, groupTypeOf } from './groups.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { appendTombstones } from './tombstones.ts'
 
@@ -13,10 +13,12 @@ const MINUTE_MS = 60_000
 /** Returns when the retention time of an offset starts; undefined if the offset does not expire at the moment. */
 type RetentionStart = (topic: string, offset: CommittedOffset) => number | undefined
 
-/** Deletes expired offsets, and groups that have neither members nor offsets (KIP-211). */
+/** Deletes expired offsets, and groups that have neither members nor offsets (KIP-211). Share groups never expire. */
 export function sweep(context: GroupContext): void {
   context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
-  for (const groupId of groupIds(context.state)) sweepGroup(context, groupId)
+  for (const groupId of groupIds(context.state)) {
+    if (groupTypeOf(context.state, groupId) !== 'share') sweepGroup(context, groupId)
+  }
 }
 
 function sweepGroup(context: GroupContext, groupId: string): void {

@@ -1,4 +1,3 @@
-import { unreachable } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { committedAnswer, type Now, type ShardCore } from '../runtime/core.ts'
 import { UndoLog } from '../runtime/undo-log.ts'
@@ -12,7 +11,7 @@ import { forgetStoredGroup, prepareRebalance } from './classic/rebalance.ts'
 import { extendSession } from './classic/session.ts'
 import { sync } from './classic/sync.ts'
 import { onClassicTimer } from './classic/timers.ts'
-import { ConsumerGroupStore } from './consumer/consumer-group-store.ts'
+import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { describeConsumerGroup } from './consumer/describe.ts'
 import { consumerHeartbeat } from './consumer/heartbeat.ts'
 import { noteChangedTopics } from './consumer/regexes.ts'
@@ -21,8 +20,9 @@ import { onClassicStepTimer, onConsumerRebalanceTimer, onConsumerSessionTimer } 
 import { GroupContext, type GroupCoreOptions, type GroupEffect } from './context.ts'
 import { deleteGroup } from './delete-group.ts'
 import { describeGroup, describeHistory, listGroups } from './describe.ts'
-import type { GroupEvent } from './events.ts'
+import type { GroupOutput } from './events.ts'
 import { sweep } from './expiry.ts'
+import { GroupStore } from './group-store.ts'
 import { GroupHistories } from './history.ts'
 import type { GroupInput } from './inputs.ts'
 import { removeOffsetsOfDeletedTopics, removeOffsetsOfTopics } from './offsets/deleted-topics.ts'
@@ -33,10 +33,14 @@ import { OffsetStore } from './offsets/offset-store.ts'
 import { PendingOffsets } from './offsets/pending-offsets.ts'
 import { commitTransactionalOffsets } from './offsets/txn-offset-commit.ts'
 import type { GroupRecord } from './records.ts'
+import { watchShareMembers } from './share/changes.ts'
+import { dispatchShare } from './share/dispatch.ts'
+import { ShareGroup } from './share/share-group.ts'
+import { keepUp } from './share/upkeep.ts'
 import type { GroupsState } from './state.ts'
 
 /** The group coordinator of one partition of __consumer_offsets. */
-export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupEvent> {
+export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput> {
   readonly undoLog = new UndoLog()
   /** Tests and metrics read it; only the functions of this folder change it. */
   readonly state: GroupsState
@@ -48,11 +52,13 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupEvent>
     this.state = {
       undoLog,
       groupMetadata: new VersionedMap(undoLog),
-      consumerGroups: new ConsumerGroupStore(undoLog),
+      consumerGroups: new GroupStore((groupId) => new ConsumerGroup(groupId, undoLog)),
+      shareGroups: new GroupStore((groupId) => new ShareGroup(groupId, undoLog)),
       offsets: new OffsetStore(undoLog),
       pendingOffsets: new PendingOffsets(undoLog),
       classicGroups: new Map(),
       consumerSoftState: new Map(),
+      shareSoftState: new Map(),
       history: new GroupHistories(options.settings['group.history.events']),
       loadedAtMs: 0,
       topicChanges: 0,
@@ -61,7 +67,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupEvent>
   }
 
   replay(record: GroupRecord): void {
-    const { groupMetadata, consumerGroups, offsets, pendingOffsets } = this.state
+    const { groupMetadata, consumerGroups, shareGroups, offsets, pendingOffsets } = this.state
     switch (record.type) {
       case 'offset':
         pendingOffsets.drop(record.key)
@@ -81,7 +87,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupEvent>
         consumerGroups.replay(record)
         break
       default:
-        unreachable(record)
+        shareGroups.replay(record)
     }
   }
 
@@ -108,6 +114,11 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupEvent>
     }
     this.state.consumerGroups.pruneAll()
     for (const group of this.state.consumerGroups) watchMembers(context, group)
+    this.state.shareGroups.pruneAll()
+    for (const group of this.state.shareGroups) {
+      watchShareMembers(context, group)
+      keepUp(context, group)
+    }
     removeOffsetsOfDeletedTopics(context)
     context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
     return context.effects
@@ -139,6 +150,11 @@ function groupIdOf(input: GroupInput): string | undefined {
   if ('groupId' in input) return input.groupId
   if ('request' in input) return input.request.groupId
   return undefined
+}
+
+function onTopicsChanged(context: GroupContext, topics: ReadonlySet<string>): void {
+  noteChangedTopics(context, topics)
+  for (const group of context.state.shareGroups) keepUp(context, group)
 }
 
 function dispatch(context: GroupContext, input: GroupInput): void {
@@ -176,7 +192,7 @@ function dispatch(context: GroupContext, input: GroupInput): void {
     case 'consumer-describe':
       return describeConsumerGroup(context, input)
     case 'topics-changed':
-      return noteChangedTopics(context, input.topics)
+      return onTopicsChanged(context, input.topics)
     case 'consumer-session-timer':
       return onConsumerSessionTimer(context, input.groupId, input.memberId)
     case 'consumer-rebalance-timer':
@@ -194,6 +210,6 @@ function dispatch(context: GroupContext, input: GroupInput): void {
     case 'sync-timer':
       return onClassicTimer(context, input)
     default:
-      return unreachable(input)
+      return dispatchShare(context, input)
   }
 }

@@ -10,6 +10,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
   const counters = {
     rebalances: metrics.counter(table.rebalances),
     consumerRebalances: metrics.counter(table.consumerRebalances),
+    shareRebalances: metrics.counter(table.shareRebalances),
     expirations: metrics.counter(table.offsetExpirations),
     deletions: metrics.counter(table.offsetDeletions),
     batches: metrics.counter(table.appendedBatches),
@@ -23,6 +24,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
       logEvent(logger, event, partition)
       if (event.type === 'generation-formed') counters.rebalances.inc()
       else if (event.type === 'target-assigned') counters.consumerRebalances.inc()
+      else if (event.type === 'share-target-assigned') counters.shareRebalances.inc()
       else if (event.type === 'member-removed') removals(event.cause).inc()
       else if (event.type === 'offsets-removed' && event.cause === 'expiry') counters.expirations.inc(event.count)
       else if (event.type === 'offsets-removed') counters.deletions.inc(event.count)
@@ -65,6 +67,7 @@ function logEvent(logger: Logger, { type, ...rest }: GroupEvent, partition: numb
     case 'assignment-stored':
       return logger.debug(fields, 'Group is stable')
     case 'target-assigned':
+    case 'share-target-assigned':
       return logger.info(fields, 'Group has a new target assignment')
     case 'assignment-failed':
       return logger.warn(fields, 'Assignment of the group could not be stored')
@@ -80,6 +83,10 @@ function logEvent(logger: Logger, { type, ...rest }: GroupEvent, partition: numb
       return logger.info(fields, 'Group converted to the other protocol')
     case 'group-deleted':
       return logger.info(fields, 'Group deleted')
+    case 'share-states-failed':
+      return logger.warn(fields, 'The state of a share group could not be changed')
+    case 'offsets-set':
+      return logger.info(fields, 'Offsets of the share group set')
     case 'offsets-removed':
       return logger.info(fields, 'Offsets of the group removed')
     default:

@@ -5,7 +5,7 @@ import type { GroupsState } from './state.ts'
 /** Whether a group exists: it has members, a record or offsets, if only of open transactions. */
 export function groupExists(state: GroupsState, groupId: string): boolean {
   return (
-    state.consumerGroups.get(groupId) !== undefined ||
+    groupTypeOf(state, groupId) !== 'classic' ||
     state.classicGroups.has(groupId) ||
     state.groupMetadata.has(groupId) ||
     state.offsets.hasAny(groupId) ||
@@ -15,7 +15,8 @@ export function groupExists(state: GroupsState, groupId: string): boolean {
 
 /** The state of a group; Dead if it does not exist. */
 export function groupStateOf(state: GroupsState, groupId: string): GroupStateName | ConsumerStateName {
-  return state.consumerGroups.get(groupId)?.state ?? classicStateOf(state, groupId)
+  const group = state.consumerGroups.get(groupId) ?? state.shareGroups.get(groupId)
+  return group?.state ?? classicStateOf(state, groupId)
 }
 
 /** The state of a classic group; Dead if it does not exist. */
@@ -27,17 +28,18 @@ export function classicStateOf(state: GroupsState, groupId: string): GroupStateN
 
 /** The ids of all groups, without duplicates. */
 export function* groupIds(state: GroupsState): Generator<string> {
-  const { consumerGroups, classicGroups, groupMetadata, offsets, pendingOffsets } = state
+  const { consumerGroups, shareGroups, classicGroups, groupMetadata, offsets, pendingOffsets } = state
   for (const { groupId } of consumerGroups) yield groupId
-  const isConsumer = (groupId: string): boolean => consumerGroups.get(groupId) !== undefined
-  for (const groupId of classicGroups.keys()) if (!isConsumer(groupId)) yield groupId
-  for (const groupId of groupMetadata.keys()) if (!classicGroups.has(groupId) && !isConsumer(groupId)) yield groupId
+  for (const { groupId } of shareGroups) if (groupTypeOf(state, groupId) === 'share') yield groupId
+  const isListed = (groupId: string): boolean => groupTypeOf(state, groupId) !== 'classic'
+  for (const groupId of classicGroups.keys()) if (!isListed(groupId)) yield groupId
+  for (const groupId of groupMetadata.keys()) if (!classicGroups.has(groupId) && !isListed(groupId)) yield groupId
   for (const groupId of offsets.groupIds()) {
-    if (classicGroups.has(groupId) || groupMetadata.has(groupId) || isConsumer(groupId)) continue
+    if (classicGroups.has(groupId) || groupMetadata.has(groupId) || isListed(groupId)) continue
     if (offsets.hasAny(groupId)) yield groupId
   }
   for (const groupId of pendingOffsets.groupIds()) {
-    if (classicGroups.has(groupId) || groupMetadata.has(groupId) || isConsumer(groupId) || offsets.hasAny(groupId))
+    if (classicGroups.has(groupId) || groupMetadata.has(groupId) || isListed(groupId) || offsets.hasAny(groupId))
       continue
     yield groupId
   }
@@ -45,10 +47,13 @@ export function* groupIds(state: GroupsState): Generator<string> {
 
 /** For example "consumer" or "connect"; empty if the group never had members, only offsets. */
 export function protocolTypeOf(state: GroupsState, groupId: string): string {
-  if (state.consumerGroups.get(groupId) !== undefined) return CONSUMER_PROTOCOL_TYPE
+  const type = groupTypeOf(state, groupId)
+  if (type !== 'classic') return type === 'consumer' ? CONSUMER_PROTOCOL_TYPE : type
   return state.classicGroups.get(groupId)?.protocolType ?? state.groupMetadata.get(groupId)?.protocolType ?? ''
 }
 
 /** The type of a group, by Kafka's names. */
-export const groupTypeOf = (state: GroupsState, groupId: string): 'classic' | 'consumer' =>
-  state.consumerGroups.get(groupId) === undefined ? 'classic' : 'consumer'
+export function groupTypeOf(state: GroupsState, groupId: string): 'classic' | 'consumer' | 'share' {
+  if (state.consumerGroups.get(groupId) !== undefined) return 'consumer'
+  return state.shareGroups.get(groupId) === undefined ? 'classic' : 'share'
+}

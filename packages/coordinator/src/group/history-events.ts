@@ -36,8 +36,8 @@ export function noteInHistory(context: EventContext, event: GroupEvent, held: As
   })
 }
 
-function epochOf({ classicGroups, consumerGroups }: GroupsState, group: string): number {
-  return consumerGroups.get(group)?.epoch ?? classicGroups.get(group)?.generation ?? 0
+function epochOf({ classicGroups, consumerGroups, shareGroups }: GroupsState, group: string): number {
+  return (consumerGroups.get(group) ?? shareGroups.get(group))?.epoch ?? classicGroups.get(group)?.generation ?? 0
 }
 
 type Description = Omit<HistoryEvent, 'atMs' | 'epoch' | 'partitions'>
@@ -50,6 +50,7 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
     case 'generation-formed':
       return { what: 'generation', detail: `${members(event)}, led by ${event.leader}, ${event.protocol}` }
     case 'target-assigned':
+    case 'share-target-assigned':
       return { what: 'assigned', detail: `${members(event)}, ${event.assignor}` }
     case 'became-empty':
       return { what: 'empty', detail: 'no members' }
@@ -62,6 +63,10 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
         what: 'refused',
         detail: `the log refused the last change (error ${event.errorCode}): it is taken back`
       }
+    case 'share-states-failed':
+      return { what: 'refused', detail: `the state of its partitions could not be changed: ${event.reason}` }
+    case 'offsets-set':
+      return { what: 'offsets set', detail: `${event.count} offsets` }
     case 'offsets-removed':
       return { what: 'offsets removed', detail: `${event.count} offsets, ${event.cause}` }
     case 'member-joined':

@@ -11,8 +11,9 @@ export interface HistoryEvent {
     | 'migrated'
     | 'empty'
     | 'refused'
+    | 'offsets set'
     | 'offsets removed'
-  /** The generation of a classic group or the epoch of a consumer group at that time. */
+  /** The generation of a classic group or the epoch of another group at that time. */
   readonly epoch: number
   /** A short description of the cause or the result. */
   readonly detail: string

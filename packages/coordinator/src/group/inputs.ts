@@ -17,6 +17,16 @@ import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/pr
 import type { RequestId, EndTransactionMarker } from '../runtime/core.ts'
 import type { ClassicStep } from './consumer/soft-state.ts'
 import type { HistoryEvent } from './history.ts'
+import type { ShareInput } from './share/inputs.ts'
+
+/** The client that sent a request. DescribeGroups shows it for each member. */
+export interface GroupClient {
+  readonly clientId: string
+  /** In Kafka's form: "/127.0.0.1". */
+  readonly clientHost: string
+  /** Whether a pattern of the client matches a topic; undefined = any topic. */
+  readonly seesTopic?: (topic: string) => boolean
+}
 
 export interface JoinInput {
   readonly type: 'join'
@@ -161,6 +171,7 @@ export type GroupInput =
   | OffsetDeleteInput
   | ConsumerGroupHeartbeatInput
   | ConsumerDescribeInput
+  | ShareInput
   /** Topics were created, deleted or got more partitions. This may change what groups subscribe to. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }

@@ -2,6 +2,7 @@ import { NEW_MEMBER_JOIN_TIMEOUT_MS } from './classic/session.ts'
 import { sessionTimeoutOf } from './consumer/config.ts'
 import type { GroupContext } from './context.ts'
 import type { HeardMember } from './inputs.ts'
+import { shareConfigOf } from './share/config.ts'
 
 /** When the session of each member was last renewed. It follows from the deadline, so a heartbeat has nothing more to note. */
 export function lastHeard(context: GroupContext, groupId: string): HeardMember[] {
@@ -10,6 +11,14 @@ export function lastHeard(context: GroupContext, groupId: string): HeardMember[]
     member,
     heardAtMs: Math.round(now.wallMs - Math.max(0, now.monotonicMs + timeoutMs - deadlineMs))
   })
+  const shareGroup = state.shareGroups.get(groupId)
+  if (shareGroup !== undefined) {
+    const timeoutMs = shareConfigOf(context, groupId)['share.session.timeout.ms']
+    return [...shareGroup.members.keys()].flatMap((id) => {
+      const deadlineMs = state.shareSoftState.get(groupId)?.sessions.deadlineOf(id)
+      return deadlineMs === undefined ? [] : [heard(id, deadlineMs, timeoutMs)]
+    })
+  }
   const consumerGroup = state.consumerGroups.get(groupId)
   if (consumerGroup === undefined) {
     return Array.from(state.classicGroups.get(groupId)?.members.values() ?? [], (member) =>
@@ -21,7 +30,7 @@ export function lastHeard(context: GroupContext, groupId: string): HeardMember[]
     )
   }
   return [...consumerGroup.members.entries()].flatMap(([id, member]) => {
-    const session = state.consumerSoftState.get(groupId)?.sessions.get(id)
-    return session === undefined ? [] : [heard(id, session.deadlineMs, sessionTimeoutOf(context, groupId, member))]
+    const deadlineMs = state.consumerSoftState.get(groupId)?.sessions.deadlineOf(id)
+    return deadlineMs === undefined ? [] : [heard(id, deadlineMs, sessionTimeoutOf(context, groupId, member))]
   })
 }

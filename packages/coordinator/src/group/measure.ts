@@ -3,18 +3,20 @@ import { groupCoordinatorMetrics } from '../metrics.ts'
 import type { CoordinatorRuntime } from '../runtime/runtime.ts'
 import { GroupStateName } from './classic/classic-group.ts'
 import { ConsumerStateName } from './consumer/consumer-group.ts'
-import type { GroupEvent } from './events.ts'
+import type { GroupOutput } from './events.ts'
 import { GroupCore } from './group-core.ts'
 import { groupIds, groupStateOf, groupTypeOf } from './groups.ts'
 import type { GroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
+import { ShareStateName } from './share/share-group.ts'
 
-export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupEvent>
+export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
 interface GroupCounts {
   /** Classic groups. */
   readonly byState: ReadonlyMap<string, number>
   readonly consumerGroupsByState: ReadonlyMap<string, number>
+  readonly shareGroupsByState: ReadonlyMap<string, number>
   readonly groups: number
   readonly members: number
   readonly offsets: number
@@ -22,23 +24,31 @@ interface GroupCounts {
 
 /** Counts the groups of the loaded partitions, their members and offsets. It visits every group: only for scrapes. */
 export function countGroups(runtime: GroupRuntime): GroupCounts {
-  const byState = new Map<string, number>()
-  const consumerGroupsByState = new Map<string, number>()
+  const byType = {
+    classic: new Map<string, number>(),
+    consumer: new Map<string, number>(),
+    share: new Map<string, number>()
+  }
   const totals = { groups: 0, members: 0, offsets: 0 }
   for (const shard of runtime.shards()) {
     if (shard.state !== 'active' || !(shard.core instanceof GroupCore)) continue
     const { state } = shard.core
     for (const groupId of groupIds(state)) {
       const name = groupStateOf(state, groupId)
-      const counts = groupTypeOf(state, groupId) === 'consumer' ? consumerGroupsByState : byState
+      const counts = byType[groupTypeOf(state, groupId)]
       counts.set(name, (counts.get(name) ?? 0) + 1)
       totals.groups++
     }
     for (const { members } of state.classicGroups.values()) totals.members += members.size
-    for (const { members } of state.consumerGroups) totals.members += members.size
+    for (const { members } of [...state.consumerGroups, ...state.shareGroups]) totals.members += members.size
     totals.offsets += state.offsets.count()
   }
-  return { byState, consumerGroupsByState, ...totals }
+  return {
+    byState: byType.classic,
+    consumerGroupsByState: byType.consumer,
+    shareGroupsByState: byType.share,
+    ...totals
+  }
 }
 
 /** Sets the gauges before each scrape. */
@@ -53,6 +63,9 @@ export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
   const consumerGroupsByState = Object.values(ConsumerStateName).map(
     (state) => [state, metrics.gauge(table.consumerGroups, { state: state.toLowerCase() })] as const
   )
+  const shareGroupsByState = Object.values(ShareStateName).map(
+    (state) => [state, metrics.gauge(table.shareGroups, { state: state.toLowerCase() })] as const
+  )
   const groups = metrics.gauge(table.groups)
   const members = metrics.gauge(table.members)
   const offsets = metrics.gauge(table.offsets)
@@ -62,6 +75,7 @@ export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
     const counts = countGroups(runtime)
     for (const [state, gauge] of byState) gauge.set(counts.byState.get(state) ?? 0)
     for (const [state, gauge] of consumerGroupsByState) gauge.set(counts.consumerGroupsByState.get(state) ?? 0)
+    for (const [state, gauge] of shareGroupsByState) gauge.set(counts.shareGroupsByState.get(state) ?? 0)
     groups.set(counts.groups)
     members.set(counts.members)
     offsets.set(counts.offsets)

@@ -11,6 +11,7 @@ import { decodeOffsetCommitValue, encodeOffsetCommitValue } from '@gregor/protoc
 import type { RecordCodec } from '../runtime/core.ts'
 import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-codec.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
+import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 
 /** The int16 at the start of each key in __consumer_offsets. Kafka before 0.9 wrote offsets with 0. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
@@ -21,7 +22,7 @@ const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
-/** Kafka's formats for offsets, classic groups and consumer groups. Other types, such as share groups, are ignored. */
+/** Kafka's formats for offsets, classic, consumer and share groups. Other types, such as streams groups, are ignored. */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
     switch (record.type) {
@@ -34,6 +35,13 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
         const key = encodeVersioned(encodeGroupMetadataKey, group, { version: 0, prefix: KeyType.group })
         return { key, value: record.value === null ? null : encodeGroup(record.value) }
       }
+      case 'share-member':
+      case 'share-group':
+      case 'share-target-epoch':
+      case 'share-target':
+      case 'share-current':
+      case 'share-states':
+        return encodeShareRecord(record)
       default:
         return encodeConsumerRecord(record)
     }
@@ -52,7 +60,7 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
         return { type: 'group', group, value: value === null ? null : decodeGroup(value) }
       }
       default:
-        return decodeConsumerRecord(type, key, value)
+        return decodeConsumerRecord(type, key, value) ?? decodeShareRecord(type, key, value)
     }
   }
 }

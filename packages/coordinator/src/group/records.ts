@@ -1,5 +1,6 @@
 import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadata-value'
 import type { ConsumerRecord } from './consumer/records.ts'
+import type { ShareRecord } from './share/records.ts'
 
 /** A committed offset as it is stored. */
 export interface CommittedOffset {
@@ -26,3 +27,4 @@ export type GroupRecord =
   | { readonly type: 'offset'; readonly key: OffsetKey; readonly value: CommittedOffset | null }
   | { readonly type: 'group'; readonly group: string; readonly value: GroupMetadataValue | null }
   | ConsumerRecord
+  | ShareRecord

@@ -1,4 +1,4 @@
-import type { BrokerConfigValues, groupKeys } from '@gregor/config'
+import type { BrokerConfigValues, groupKeys, ShareSettings } from '@gregor/config'
 
 /** The broker configs that groups read. */
-export type GroupSettings = Pick<BrokerConfigValues, keyof typeof groupKeys>
+export type GroupSettings = Pick<BrokerConfigValues, keyof typeof groupKeys> & ShareSettings

@@ -2,11 +2,16 @@ import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadat
 import type { UndoLog } from '../runtime/undo-log.ts'
 import type { VersionedMap } from '../runtime/versioned-map.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import type { ConsumerGroupStore } from './consumer/consumer-group-store.ts'
+import type { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { ConsumerRecord } from './consumer/records.ts'
 import type { ConsumerSoftState } from './consumer/soft-state.ts'
+import type { GroupStore } from './group-store.ts'
 import type { GroupHistories } from './history.ts'
 import type { OffsetStore } from './offsets/offset-store.ts'
 import type { PendingOffsets } from './offsets/pending-offsets.ts'
+import type { ShareRecord } from './share/records.ts'
+import type { ShareGroup } from './share/share-group.ts'
+import type { ShareSoftState } from './share/soft-state.ts'
 
 /** The state of one partition of __consumer_offsets. */
 export interface GroupsState {
@@ -14,7 +19,9 @@ export interface GroupsState {
   /** Hard state: the newest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is a classic group and a consumer group at once. */
-  readonly consumerGroups: ConsumerGroupStore
+  readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
+  /** Hard state: the share groups (KIP-932). Their ids have no offsets, and no group of another type. */
+  readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the newest record of each offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
@@ -23,6 +30,8 @@ export interface GroupsState {
   readonly classicGroups: Map<string, ClassicGroup>
   /** Soft state of consumer groups. */
   readonly consumerSoftState: Map<string, ConsumerSoftState>
+  /** Soft state of share groups. */
+  readonly shareSoftState: Map<string, ShareSoftState>
   /** Soft state: the events since this coordinator was loaded. */
   readonly history: GroupHistories
   /** Wall clock time at which this coordinator was loaded. */

@@ -14,6 +14,8 @@ export interface LagPorts {
   leaderOf(topic: string, partition: number): number | undefined
   /** The last stable offsets of partitions, in the order of `partitions`; undefined if not known. */
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
+  /** The same for their high watermarks. */
+  ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** The timestamp of the batch at an offset, in milliseconds; undefined if not known. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
 }
@@ -71,16 +73,12 @@ export class LagMeter {
   }
 
   private async measure(groups: readonly GroupPositions[]): Promise<ReadonlyMap<string, Lag>> {
-    const positions = groups.flatMap(({ group, committed }) => committed.map((position) => ({ group, ...position })))
-    const byLeader = new Map<number, Position[]>()
-    for (const position of positions) {
-      const leader = this.options.ports.leaderOf(position.topic, position.partition)
-      if (leader === undefined) continue
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), position])
-    }
+    const positions = await Promise.all(
+      groups.map(async ({ group, read }) => (await read()).map((position) => ({ group, ...position })))
+    )
     const lags = new Map<string, Lag>()
     await Promise.all(
-      Array.from(byLeader, async ([leader, own]) => {
+      Array.from(byLeader(this.options.ports, positions.flat()), async ([leader, own]) => {
         for (const [group, lag] of await this.measureAt(leader, own)) lags.set(group, sum(lags.get(group), lag))
       })
     )
@@ -96,7 +94,7 @@ export class LagMeter {
       for (const [index, position] of positions.entries()) {
         const end = ends[index]
         if (end === undefined) continue
-        const records = Math.max(0, end - position.offset)
+        const records = Math.max(0, end - position.offset - (position.doneCount ?? 0))
         const timestamp = records === 0 ? undefined : await ports.timestampAt(leader, position)
         const seconds = timestamp === undefined ? 0 : Math.max(0, (clock.wallMs() - timestamp) / 1000)
         lags.push([position.group, { records, seconds }])
@@ -121,6 +119,21 @@ export class LagMeter {
       this.shown.add(group)
     }
   }
+}
+
+/** Partitions without a leader are left out. */
+export function byLeader<Partition extends LagPartition>(
+  ports: LagPorts,
+  partitions: readonly Partition[]
+): ReadonlyMap<number, readonly Partition[]> {
+  const leaders = new Map<number, Partition[]>()
+  for (const partition of partitions) {
+    const leader = ports.leaderOf(partition.topic, partition.partition)
+    if (leader === undefined) continue
+    if (!leaders.has(leader)) leaders.set(leader, [])
+    leaders.get(leader)!.push(partition)
+  }
+  return leaders
 }
 
 type Position = CommittedPosition & { readonly group: string }

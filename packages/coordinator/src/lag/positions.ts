@@ -2,21 +2,25 @@ import { GroupStateName } from '../group/classic/classic-group.ts'
 import { GroupCore } from '../group/group-core.ts'
 import { groupStateOf } from '../group/groups.ts'
 import type { GroupRuntime } from '../group/measure.ts'
+import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
 
 export interface CommittedPosition {
   readonly topic: string
   readonly partition: number
   readonly offset: number
+  /** Records after the offset with which a share group is done. */
+  readonly doneCount?: number
 }
 
 /** The committed positions of a group. */
 export interface GroupPositions {
   readonly group: string
-  readonly committed: readonly CommittedPosition[]
+  /** Those of a share group are at its share coordinators. */
+  readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 
-/** The groups with committed offsets that this broker coordinates. Those with members come first, then by name. */
-export function positionsOf(runtime: GroupRuntime): readonly GroupPositions[] {
+/** The groups with offsets that this broker coordinates. Those with members come first, then by name. */
+export function positionsOf(runtime: GroupRuntime, ports: ShareOffsetPorts): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const shard of runtime.shards()) {
     if (shard.state !== 'active' || !(shard.core instanceof GroupCore)) continue
@@ -26,7 +30,12 @@ export function positionsOf(runtime: GroupRuntime): readonly GroupPositions[] {
         offsets.map(([partition, { offset }]) => ({ topic, partition, offset }))
       ).flat()
       const hasMembers = groupStateOf(state, group) !== GroupStateName.empty
-      if (committed.length > 0) found.push({ group, committed, hasMembers })
+      if (committed.length > 0) found.push({ group, read: () => committed, hasMembers })
+    }
+    for (const { groupId: group, members, committed } of state.shareGroups) {
+      const { initialized } = committed.states
+      const read = () => sharePositions(ports, group, initialized)
+      if (initialized.size > 0) found.push({ group, read, hasMembers: members.size > 0 })
     }
   }
   return found.sort((left, right) => Number(right.hasMembers) - Number(left.hasMembers) || byName(left, right))

@@ -19,7 +19,7 @@ class Shown {
 const nowMs = 1_000_000
 const group = (name: string, ...offsets: readonly number[]): GroupPositions => ({
   group: name,
-  committed: offsets.map((offset, partition) => ({ topic: 't', partition, offset }))
+  read: () => offsets.map((offset, partition) => ({ topic: 't', partition, offset }))
 })
 
 /** Partitions 0 and 1 end at offset 10. Brokers 1 and 2 lead them. One record was written each second. */
@@ -30,6 +30,7 @@ function ports(asked: string[] = []): LagPorts {
       asked.push(`ends at ${broker}`)
       return Promise.resolve(partitions.map(() => 10))
     },
+    ends: () => Promise.reject(new Error('The metrics end at the last stable offsets')),
     timestampAt: (broker, { offset }) => {
       asked.push(`time of ${offset} at ${broker}`)
       return Promise.resolve(nowMs - (10 - offset) * 1000)
@@ -101,6 +102,7 @@ test('a leader that does not answer hides only its own partitions, and scrapes m
   }
   const { lag, shown } = meter([group('a', 7, 4)], { ports: slow })
   const first = lag.refresh()
+  await new Promise(setImmediate)
   await lag.refresh()
   expect(asked.sort()).toEqual(['ends at 1', 'ends at 2'])
   answer([10])

@@ -2,10 +2,12 @@ import { silentLogger, type Logger, type MetricDefinition, type Metrics } from '
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { GroupCoordinator } from '../../src/group-coordinator.ts'
 import type { GroupSettings } from '../../src/group/settings.ts'
+import type { LagPorts } from '../../src/lag/lag-meter.ts'
 import { partitionFor } from '../../src/runtime/partition-for.ts'
 import { defaultSettings } from './group-story.ts'
 import { SteppedTime } from './stepped-time.ts'
 import { MemoryLog } from './memory-log.ts'
+import { MemoryShareStates } from './memory-share-states.ts'
 import { consumerProtocol } from './protocols.ts'
 import { StoryTopics } from './story-topics.ts'
 
@@ -20,14 +22,18 @@ export class CoordinatorStory {
   readonly counts = new Map<string, number>()
   readonly topics = new StoryTopics()
   readonly coordinator: GroupCoordinator
+  readonly shareStates = new MemoryShareStates()
+  whyNoShareGroups: string | undefined
   partitionCount = PARTITIONS
   private readonly collectors: (() => void)[] = []
 
-  constructor(log = new MemoryLog(), settings: Partial<GroupSettings> = {}) {
+  constructor(log = new MemoryLog(), settings: Partial<GroupSettings> = {}, lag?: LagPorts) {
     this.log = log
     this.coordinator = new GroupCoordinator({
       settings: { ...defaultSettings, ...settings },
-      cluster: { topics: this.topics, overrides: () => new Map() },
+      cluster: { topics: this.topics, overrides: () => new Map(), whyNoShareGroups: () => this.whyNoShareGroups },
+      shareStates: this.shareStates,
+      ...(lag && { lag }),
       log,
       partitionCount: () => this.partitionCount,
       clock: this.time,

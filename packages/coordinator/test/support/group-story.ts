@@ -21,6 +21,7 @@ import { GroupCore } from '../../src/group/group-core.ts'
 import type { GroupHistory, GroupInput, OffsetFetchInput } from '../../src/group/inputs.ts'
 import type { GroupRecord } from '../../src/group/records.ts'
 import type { GroupSettings } from '../../src/group/settings.ts'
+import type { StateTask } from '../../src/group/share/state-calls.ts'
 import {
   complete,
   type Completion,
@@ -75,7 +76,10 @@ export class GroupStory {
   readonly topics: StoryTopics
   /** The dynamic configs of the group "g". */
   readonly overrides = new Map<string, string>()
+  whyNoShareGroups: string | undefined
   events: GroupEvent[] = []
+  /** What the core wants from the share coordinators, oldest first. */
+  readonly tasks: StateTask[] = []
   /** Appends that are not complete, oldest first. */
   held: HeldAppend[] = []
   private holds = false
@@ -95,7 +99,11 @@ export class GroupStory {
     this.topics = topics
     this.core = new GroupCore({
       settings: { ...defaultSettings, ...settings },
-      cluster: { topics, overrides: (groupId) => (groupId === 'g' ? this.overrides : new Map()) }
+      cluster: {
+        topics,
+        overrides: (groupId) => (groupId === 'g' ? this.overrides : new Map()),
+        whyNoShareGroups: () => this.whyNoShareGroups
+      }
     })
     // Do not repeat the ids of an earlier coordinator.
     this.nextUuid += 1000 * log.length
@@ -442,7 +450,8 @@ export class GroupStory {
           this.timers.delete(effect.timer)
           break
         case 'event':
-          this.events.push(effect.event)
+          if (effect.event.type === 'share-task') this.tasks.push(effect.event)
+          else this.events.push(effect.event)
           break
         default:
           unreachable(effect)

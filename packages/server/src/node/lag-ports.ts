@@ -10,6 +10,7 @@ import type { BrokerRequests } from './broker-requests.ts'
 /** The newest versions that name topics in all fields used here. */
 const LIST_OFFSETS_VERSION = 7
 const FETCH_VERSION = 12
+const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const deadlineMs = 5_000
 
@@ -21,12 +22,9 @@ export function lagPorts({
   readonly image: MetadataImage
   readonly brokers: BrokerRequests
 }): LagPorts {
-  return {
-    leaderOf(name, index) {
-      const leader = image.topicByName(name)?.partitions[index]?.leader
-      return leader === undefined || leader < 0 ? undefined : leader
-    },
-    async stableEnds(broker, partitions) {
+  const endsFor =
+    (isolationLevel: number): LagPorts['ends'] =>
+    async (broker, partitions) => {
       // The request may have each partition only once, and several groups may read it.
       const wanted = new Map<string, Set<number>>()
       for (const { topic, partition } of partitions) {
@@ -34,7 +32,7 @@ export function lagPorts({
       }
       const request = {
         replicaId: -1,
-        isolationLevel: READ_COMMITTED,
+        isolationLevel,
         timeoutMs: deadlineMs,
         topics: Array.from(wanted, ([name, indexes]) => ({
           name,
@@ -53,7 +51,14 @@ export function lagPorts({
         }
       }
       return partitions.map(({ topic, partition }) => ends.get(`${topic} ${partition}`))
+    }
+  return {
+    leaderOf(name, index) {
+      const leader = image.topicByName(name)?.partitions[index]?.leader
+      return leader === undefined || leader < 0 ? undefined : leader
     },
+    stableEnds: endsFor(READ_COMMITTED),
+    ends: endsFor(READ_UNCOMMITTED),
     async timestampAt(broker, { topic, partition, offset }) {
       const request = {
         replicaId: -1,

@@ -381,6 +381,7 @@ class Node {
       settings: groupSettings(values),
       cluster: clusterView(image),
       lag: lagPorts({ image, brokers }),
+      shareStates,
       log: coordinatorLog({
         topic: internalTopics.consumerOffsets,
         image,

@@ -412,6 +412,32 @@ export const questions: Readonly<Record<string, Question>> = {
     // Not needed while there are eligible leaders.
     empty: ['topics.partitions.lastKnownElr']
   },
+  ShareGroupHeartbeat: {
+    ask: async (full, _, broker) => ({
+      groupId: await full.keyOf(broker, 0),
+      memberId: 'worker',
+      memberEpoch: 0,
+      subscribedTopicNames: [name]
+    })
+  },
+  ShareGroupDescribe: { ask: () => ({ groupIds: ['workers'], includeAuthorizedOperations: true }) },
+  DescribeShareGroupOffsets: {
+    ask: () => ({ groups: [{ groupId: 'workers', topics: null }] }),
+    // No leader has read the state.
+    empty: ['groups.topics.partitions.leaderEpoch']
+  },
+  AlterShareGroupOffsets: {
+    ask: async (full, _, broker) => ({
+      groupId: await full.keyOf(broker, 0),
+      topics: [{ topicName: name, partitions: [{ partitionIndex: partition, startOffset: 1 }] }]
+    })
+  },
+  DeleteShareGroupOffsets: {
+    ask: async (full, _, broker) => ({
+      groupId: await full.placeShareGroup(await full.keyOf(broker, 0)),
+      topics: [{ topicName: name }]
+    })
+  },
   AddRaftVoter: {
     ask: () => ({
       clusterId: null,

@@ -4,6 +4,7 @@ import { buildRecordBatch, ErrorCode, type Api } from '@gregor/protocol'
 import { AddOffsetsToTxnApi } from '@gregor/protocol/messages/add-offsets-to-txn'
 import { AddPartitionsToTxnApi } from '@gregor/protocol/messages/add-partitions-to-txn'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
+import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
@@ -16,6 +17,7 @@ import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import { SyncGroupApi } from '@gregor/protocol/messages/sync-group'
 import { drainMicrotasks, inCallback } from '../../src/io/turn.ts'
 import { Client } from '../../src/workloads/client/client.ts'
@@ -57,7 +59,7 @@ const firstRecordMs = 1_700_000_000_000
 /** Before the first record of the second leader. */
 export const laterRecordMs = firstRecordMs + 1500
 
-/** Three brokers, one of them dead; topics, transactions in every state, groups of both protocols. */
+/** Three brokers, one of them dead; topics, transactions in every state, groups of all types. */
 export class FullCluster {
   /** To the brokers that live. */
   readonly links = new Map<number, Link>()
@@ -79,6 +81,8 @@ export class FullCluster {
       'default.replication.factor=3',
       'offsets.topic.num.partitions=3',
       'transaction.state.log.num.partitions=3',
+      'share.coordinator.state.topic.num.partitions=3',
+      'group.share.session.timeout.ms=3600000',
       'group.initial.rebalance.delay.ms=0',
       'broker.rack=rack',
       'replica.alter.log.dirs.io.max.bytes.per.second=1'
@@ -254,6 +258,17 @@ export class FullCluster {
     })
   }
 
+  /** A share group without members that begins at offset 1. */
+  async placeShareGroup(groupId: string): Promise<string> {
+    const topics = [{ topicName: 'full', partitions: [{ partitionIndex: partition, startOffset: 1 }] }]
+    await this.#until(`${groupId} has an offset`, async () => {
+      const coordinator = await this.coordinator(groupId, 0)
+      const { responses } = await coordinator.request(AlterShareGroupOffsetsApi, 0, { groupId, topics })
+      return responses[0]?.partitions[0]?.errorCode === ErrorCode.NONE
+    })
+    return groupId
+  }
+
   get #any(): Link {
     return [...this.links.values()][0]!
   }
@@ -317,6 +332,7 @@ export class FullCluster {
     })
     await this.produce('full')
     for (const type of [0, 1] as const) await this.coordinator('any', type)
+    await this.placeShareGroup('workers')
     this.cluster.node(3).kill()
     this.links.delete(3)
     for (const [id, committed] of [
@@ -348,6 +364,15 @@ export class FullCluster {
       if ((assignment?.topicPartitions.length ?? 0) === 0) return false
       await this.commit('consumers', { memberId: 'consumer', generationId: memberEpoch })
       return true
+    })
+    await this.#until('a worker has partitions', async () => {
+      const worker = { groupId: 'workers', memberId: 'worker', memberEpoch: 0, rackId: 'rack' }
+      const coordinator = await this.coordinator('workers', 0)
+      const { assignment } = await coordinator.request(ShareGroupHeartbeatApi, 1, {
+        ...worker,
+        subscribedTopicNames: ['full']
+      })
+      return assignment?.topicPartitions[0]?.partitions.length === assignments.length
     })
   }
 }

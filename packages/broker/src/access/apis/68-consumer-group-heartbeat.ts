@@ -6,17 +6,19 @@ import {
 import { type Access, allOf, onOne } from '../access.ts'
 import { group, topic } from '../rights.ts'
 
+type Subscription = Pick<ConsumerGroupHeartbeatRequest, 'subscribedTopicNames'>
+
 /** A pattern matches only topics that the member may describe. */
-const subscriptionAccess: Access<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponseInput> = {
+export const subscriptionAccess = <Request extends Subscription, ResponseInput>(): Access<Request, ResponseInput> => ({
   needs: [{ rights: [topic.describe], when: 'the topics of the subscription' }],
   guard: ({ request, context, client, proceed, refuse }) => {
     const hidden = request.subscribedTopicNames?.find((name) => !client.may(topic.describe, name))
     if (hidden !== undefined) return refuse(client.refusal(topic.describe, hidden))
     return proceed(request, { ...context, mayUseTopic: (name) => client.has(topic.describe, name) })
   }
-}
+})
 
-export const consumerGroupHeartbeatAccess = allOf(
+export const consumerGroupHeartbeatAccess = allOf<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponseInput>(
   onOne(ConsumerGroupHeartbeatApi, group.read, ({ groupId }) => groupId),
-  subscriptionAccess
+  subscriptionAccess()
 )

@@ -1,16 +1,13 @@
 import { ErrorCode } from '@gregor/protocol'
-import {
-  ConsumerGroupDescribeApi,
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponseInput,
-  type DescribedGroupInput
-} from '@gregor/protocol/messages/consumer-group-describe'
+import { type Assignment, ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
 import {
   DescribeGroupsApi,
   type DescribeGroupsRequest,
   type DescribeGroupsResponseInput
 } from '@gregor/protocol/messages/describe-groups'
 import type { ListGroupsRequest, ListGroupsResponseInput } from '@gregor/protocol/messages/list-groups'
+import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
+import { undescribedGroup } from '../../groups/described-groups.ts'
 import { groupOperations } from '../../metadata/authorized-operations.ts'
 import { type Access, onEach, withResponse } from '../access.ts'
 import type { ClientRights } from '../client-rights.ts'
@@ -42,42 +39,44 @@ export const describeGroupsAccess: Access<DescribeGroupsRequest, DescribeGroupsR
     }))
 }
 
-const eachConsumerGroup = onEach(ConsumerGroupDescribeApi, group.describe, {
-  items: 'groupIds',
-  answers: 'groups',
-  name: (groupId) => groupId
-})
+const eachGroup = { items: 'groupIds', answers: 'groups', name: (groupId: string) => groupId } as const
 
-/** A group with a topic that the client may not describe is not shown. */
-export const consumerGroupDescribeAccess: Access<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponseInput> = {
-  needs: [...eachConsumerGroup.needs, { rights: [topic.describe], when: 'every topic of the members' }],
-  guard: (call) =>
-    withResponse(eachConsumerGroup.guard(call), (response) => ({
-      ...response,
-      groups: response.groups.map((described) => {
-        const hidden = topicsOf(described).find((name) => !call.client.has(topic.describe, name))
-        return hidden === undefined ? withOperations(described, call.client) : hiddenGroup(described)
-      })
-    }))
+export const consumerGroupDescribeAccess = withVisibleTopics(
+  onEach(ConsumerGroupDescribeApi, group.describe, eachGroup)
+)
+export const shareGroupDescribeAccess = withVisibleTopics(onEach(ShareGroupDescribeApi, group.describe, eachGroup))
+
+interface AssignedGroup {
+  readonly groupId: string
+  readonly members: readonly { readonly assignment: Assignment; readonly targetAssignment?: Assignment }[]
 }
 
-function topicsOf({ members }: DescribedGroupInput): readonly string[] {
+/** A group with a topic that the client may not describe is not shown. */
+function withVisibleTopics<Request, ResponseInput extends { readonly groups: readonly AssignedGroup[] }>(
+  eachOne: Access<Request, ResponseInput>
+): Access<Request, ResponseInput> {
+  return {
+    needs: [...eachOne.needs, { rights: [topic.describe], when: 'every topic of the members' }],
+    guard: (call) =>
+      withResponse(eachOne.guard(call), (response) => ({
+        ...response,
+        groups: response.groups.map((described) => {
+          const isVisible = topicsOf(described).every((name) => call.client.has(topic.describe, name))
+          return isVisible ? withOperations(described, call.client) : undescribedGroup(described.groupId, hiddenTopics)
+        })
+      }))
+  }
+}
+
+function topicsOf({ members }: AssignedGroup): readonly string[] {
   return members
-    .flatMap(({ assignment, targetAssignment }) => [assignment, targetAssignment])
+    .flatMap(({ assignment, targetAssignment }) => [assignment, targetAssignment ?? assignment])
     .flatMap(({ topicPartitions }) => topicPartitions.map(({ topicName }) => topicName))
 }
 
-function hiddenGroup({ groupId }: DescribedGroupInput): DescribedGroupInput {
-  return {
-    errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-    errorMessage: 'The group has described topic(s) that the client is not authorized to describe.',
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: []
-  }
+const hiddenTopics = {
+  errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
 /** Operations that nobody asked for; versions before they were added have no place for others. */

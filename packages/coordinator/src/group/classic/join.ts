@@ -2,6 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { joinConsumerGroup } from '../consumer/classic-members/join.ts'
 import type { GroupContext } from '../context.ts'
+import { groupTypeOf } from '../groups.ts'
 import type { JoinInput } from '../inputs.ts'
 import { memberIdFor, needsMemberId } from '../member-ids.ts'
 import { replaceConsumerGroup, takeOverFromLast, takesOverFromLast } from '../migration/take-over.ts'
@@ -29,6 +30,7 @@ export function join(context: GroupContext, input: JoinInput): void {
   ) {
     return refuse(ErrorCode.INVALID_SESSION_TIMEOUT)
   }
+  if (groupTypeOf(context.state, request.groupId) === 'share') return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   const consumerGroup = context.state.consumerGroups.get(request.groupId)
   if (consumerGroup !== undefined && consumerGroup.members.size > 0) {
     if (!takesOverFromLast(context, consumerGroup, request)) return joinConsumerGroup(context, consumerGroup, input)

@@ -1,3 +1,5 @@
+import type { TopicsView } from '../cluster-view.ts'
+
 /** Partitions by topic id, sorted and without duplicates. Topics without partitions are left out. */
 export type Assignment = ReadonlyMap<string, readonly number[]>
 
@@ -19,6 +21,17 @@ export function assignmentOf(
 /** The assignment as lists for a message. */
 export function assignmentLists(assignment: Assignment): { topicId: string; partitions: readonly number[] }[] {
   return Array.from(assignment, ([topicId, partitions]) => ({ topicId, partitions }))
+}
+
+/** The lists with the names of their topics. Deleted topics have no name and are left out. */
+export function namedLists(
+  topics: TopicsView,
+  assignment: Assignment
+): { topicId: string; topicName: string; partitions: readonly number[] }[] {
+  return assignmentLists(assignment).flatMap(({ topicId, partitions }) => {
+    const topicName = topics.nameOf(topicId)
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions }]
+  })
 }
 
 /** The partitions that are in both assignments. */

@@ -63,7 +63,7 @@ function onChangeStored(
 /** Drops the soft state of a group that no longer exists, or was replaced by a classic one. */
 function forgetConsumerGroup(context: GroupContext, groupId: string): void {
   const { sessions, rebalances, classicDeadlines } = context.softStateOf(groupId)
-  for (const { timer } of sessions.values()) context.cancelTimer(timer)
+  sessions.endAll(context)
   for (const timer of rebalances.values()) context.cancelTimer(timer)
   for (const { timer } of classicDeadlines.values()) context.cancelTimer(timer)
   context.state.consumerSoftState.delete(groupId)

@@ -1,5 +1,6 @@
 import type { UndoLog } from '../../runtime/undo-log.ts'
 import { VersionedMap } from '../../runtime/versioned-map.ts'
+import { ONLY, put } from '../group-store.ts'
 import { NO_PARTITIONS, partitionsIn, union, type Assignment } from './assignment.ts'
 import {
   MemberState,
@@ -27,8 +28,6 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
   assigned: NO_PARTITIONS,
   pendingRevocation: NO_PARTITIONS
 }
-
-const ONLY = 0
 
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
@@ -196,8 +195,3 @@ function stateOf(group: {
 }
 
 const ownerKey = (topicId: string, partition: number): string => `${topicId}:${partition}`
-
-function put<Key, Value>(map: VersionedMap<Key, Value>, key: Key, value: Value | null): void {
-  if (value === null) map.delete(key)
-  else map.set(key, value)
-}

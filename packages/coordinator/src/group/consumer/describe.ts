@@ -1,14 +1,15 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { DescribedGroup, Member } from '@gregor/protocol/messages/consumer-group-describe'
 import type { GroupContext } from '../context.ts'
+import { groupTypeOf } from '../groups.ts'
 import type { ConsumerDescribeInput } from '../inputs.ts'
-import { assignmentLists, NO_PARTITIONS, type Assignment } from './assignment.ts'
+import { namedLists, NO_PARTITIONS, type Assignment } from './assignment.ts'
 import { NEW_ASSIGNMENT, type ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
 import { chooseAssignor } from './target.ts'
 
 /** authorizedOperations if the client did not ask for it. Otherwise the request handler fills it in. */
-const OPERATIONS_NOT_ASKED = -(2 ** 31)
+export const OPERATIONS_NOT_ASKED = -(2 ** 31)
 
 /** Kafka's numbers for the protocol that a member uses (KIP-1099). */
 const MemberType = { classic: 0, consumer: 1 } as const
@@ -17,7 +18,10 @@ const MemberType = { classic: 0, consumer: 1 } as const
 export function describeConsumerGroup(context: GroupContext, { groupId, requestId }: ConsumerDescribeInput): void {
   const group = context.state.consumerGroups.committed(groupId)
   if (group === undefined) {
-    const message = `Group ${groupId} is not a consumer group, or there is none of this name`
+    const message =
+      groupTypeOf(context.state, groupId) === 'share'
+        ? `Group ${groupId} is not a consumer group. It is a share group: describe it by ShareGroupDescribe`
+        : `Group ${groupId} is not a consumer group, or there is none of this name`
     context.respond(requestId, consumerDescribeFailure(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message))
     return
   }
@@ -78,11 +82,6 @@ function describeMember(
   }
 }
 
-/** Deleted topics have no name and are left out. */
-function named({ cluster: { topics } }: GroupContext, assignment: Assignment): Member['assignment'] {
-  const topicPartitions = assignmentLists(assignment).flatMap(({ topicId, partitions }) => {
-    const topicName = topics.nameOf(topicId)
-    return topicName === undefined ? [] : [{ topicId, topicName, partitions }]
-  })
-  return { topicPartitions }
-}
+const named = ({ cluster }: GroupContext, assignment: Assignment): Member['assignment'] => ({
+  topicPartitions: namedLists(cluster.topics, assignment)
+})

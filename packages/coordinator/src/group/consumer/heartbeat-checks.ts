@@ -19,15 +19,15 @@ export function checkHeartbeat(
   { version, assignors }: { readonly version: number; readonly assignors: readonly string[] }
 ): Refusal | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, serverAssignor } = request
-  if (groupId === '') return invalid('the group id is empty')
-  if (instanceId === '') return invalid('the instance id is empty: leave it out, or give it a value')
-  if (rackId === '') return invalid('the rack id is empty: leave it out, or give it a value')
+  if (groupId === '') return invalidHeartbeat('the group id is empty')
+  if (instanceId === '') return invalidHeartbeat('the instance id is empty: leave it out, or give it a value')
+  if (rackId === '') return invalidHeartbeat('the rack id is empty: leave it out, or give it a value')
   if (memberId === '' && (memberEpoch !== MemberEpoch.joining || version >= MEMBER_ID_BY_CLIENT_VERSION)) {
-    return invalid('the member id is empty')
+    return invalidHeartbeat('the member id is empty')
   }
-  if (memberEpoch < MemberEpoch.leavingTemporarily) return invalid(`${memberEpoch} is no member epoch`)
+  if (memberEpoch < MemberEpoch.leavingTemporarily) return invalidHeartbeat(`${memberEpoch} is no member epoch`)
   if (memberEpoch === MemberEpoch.leavingTemporarily && instanceId === null) {
-    return invalid('only a member with an instance id can leave for a while (member epoch -2)')
+    return invalidHeartbeat('only a member with an instance id can leave for a while (member epoch -2)')
   }
   if (memberEpoch === MemberEpoch.joining) {
     const problem = checkJoining(request)
@@ -43,14 +43,15 @@ export function checkHeartbeat(
 /** A member that joins must describe itself completely and own no partitions. */
 function checkJoining(request: ConsumerGroupHeartbeatRequest): Refusal | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request
-  if (rebalanceTimeoutMs === -1) return invalid('a member that joins must give its rebalance timeout')
+  if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a member that joins must give its rebalance timeout')
   if (topicPartitions === null || topicPartitions.length > 0) {
-    return invalid('a member that joins must give an empty list of partitions')
+    return invalidHeartbeat('a member that joins must give an empty list of partitions')
   }
   if (subscribedTopicNames === null && subscribedTopicRegex === null) {
-    return invalid('a member that joins must give the names or the regular expression of its topics')
+    return invalidHeartbeat('a member that joins must give the names or the regular expression of its topics')
   }
   return undefined
 }
 
-const invalid = (message: string): Refusal => refusal(ErrorCode.INVALID_REQUEST, `Invalid heartbeat: ${message}`)
+export const invalidHeartbeat = (message: string): Refusal =>
+  refusal(ErrorCode.INVALID_REQUEST, `Invalid heartbeat: ${message}`)

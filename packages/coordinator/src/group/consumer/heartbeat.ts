@@ -6,6 +6,7 @@ import type {
 import { UndoLog } from '../../runtime/undo-log.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupContext } from '../context.ts'
+import { groupTypeOf } from '../groups.ts'
 import type { ConsumerGroupHeartbeatInput } from '../inputs.ts'
 import { forgetClassicGroup } from '../migration/dissolve.ts'
 import { becomeConsumerGroup, convertClassicGroup } from '../migration/upgrade.ts'
@@ -113,6 +114,10 @@ function openGroup(
 ): { readonly refusal: Refusal } | OpenedGroup {
   const group = context.state.consumerGroups.get(groupId)
   if (group !== undefined) return { group, records: [] }
+  if (groupTypeOf(context.state, groupId) === 'share') {
+    const message = `Group ${groupId} is not a consumer group. It is a share group: use another group id, or a share consumer`
+    return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }
+  }
   if (memberEpoch !== MemberEpoch.joining) {
     const message = `There is no consumer group ${groupId}: join again with member epoch 0`
     return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }

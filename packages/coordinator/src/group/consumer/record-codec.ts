@@ -1,4 +1,4 @@
-import { decodeVersioned, encodeVersioned, ProtocolError } from '@gregor/protocol'
+import { decodeVersioned, encodeVersioned, ProtocolError, type Reader } from '@gregor/protocol'
 import {
   decodeConsumerGroupCurrentMemberAssignmentKey,
   encodeConsumerGroupCurrentMemberAssignmentKey
@@ -53,9 +53,9 @@ import type { ConsumerGroupValue, ConsumerMember, ConsumerRecord, MemberAssignme
 /** The int16 at the start of the keys of a consumer group's records. The metadata hash has replaced type 4. */
 const ConsumerKeyType = { group: 3, member: 5, targetEpoch: 6, target: 7, current: 8, regex: 16 } as const
 
-const VALUE = { version: 0 } as const
+export const VALUE = { version: 0 } as const
 
-interface Encoded {
+export interface Encoded {
   readonly key: Buffer
   readonly value: Buffer | null
 }
@@ -114,7 +114,11 @@ export function decodeConsumerRecord(type: number, key: Buffer, value: Buffer | 
   switch (type) {
     case ConsumerKeyType.group: {
       const { groupId: group } = decodeVersioned(decodeConsumerGroupMetadataKey, key, VALUE)
-      return { type: 'consumer-group', group, value: value && decodeGroup(value) }
+      return {
+        type: 'consumer-group',
+        group,
+        value: value && decodeGroupValue(decodeConsumerGroupMetadataValue, value)
+      }
     }
     case ConsumerKeyType.member: {
       const { groupId: group, memberId: member } = decodeVersioned(decodeConsumerGroupMemberMetadataKey, key, VALUE)
@@ -147,7 +151,7 @@ export function decodeConsumerRecord(type: number, key: Buffer, value: Buffer | 
   }
 }
 
-const keyOf = (prefix: number): { readonly version: number; readonly prefix: number } => ({ version: 0, prefix })
+export const keyOf = (prefix: number): { readonly version: number; readonly prefix: number } => ({ version: 0, prefix })
 
 const defined = ({ epoch, metadataHash }: ConsumerGroupValue) =>
   metadataHash === undefined ? { epoch } : { epoch, metadataHash }
@@ -159,9 +163,12 @@ const GROUP_EPOCH_POSITION = 2
  * Kafka's metadata hash has 64 bits, which may not fit into a number. Then it is left out, and the next heartbeat
  * checks the topics.
  */
-function decodeGroup(value: Buffer): ConsumerGroupValue {
+export function decodeGroupValue(
+  decode: (reader: Reader, version: number) => ConsumerGroupValue,
+  value: Buffer
+): ConsumerGroupValue {
   try {
-    return decodeVersioned(decodeConsumerGroupMetadataValue, value)
+    return decodeVersioned(decode, value)
   } catch (error) {
     if (!(error instanceof ProtocolError) || value.length < GROUP_EPOCH_POSITION + 4) throw error
     return { epoch: value.readInt32BE(GROUP_EPOCH_POSITION), metadataHash: undefined }

@@ -11,6 +11,9 @@ export interface Refusal {
 
 export const refusal = (errorCode: number, errorMessage: string): Refusal => ({ errorCode, errorMessage })
 
+/** With Kafka's general message for the error. */
+export const refusalOf = (errorCode: number): Refusal => refusal(errorCode, errorInfo(errorCode).message)
+
 export function heartbeatFailure({ errorCode, errorMessage }: Refusal): ConsumerGroupHeartbeatResponse {
   return {
     throttleTimeMs: 0,
@@ -31,7 +34,4 @@ export function heartbeatLeft(memberId: string, memberEpoch: number): ConsumerGr
 export const heartbeatAnswer = (
   requestId: RequestId<ConsumerGroupHeartbeatResponse>,
   response: ConsumerGroupHeartbeatResponse
-): CommittedAnswer =>
-  groupAnswer(requestId, response, (errorCode) =>
-    heartbeatFailure({ errorCode, errorMessage: errorInfo(errorCode).message })
-  )
+): CommittedAnswer => groupAnswer(requestId, response, (errorCode) => heartbeatFailure(refusalOf(errorCode)))

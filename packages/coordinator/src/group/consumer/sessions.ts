@@ -4,42 +4,18 @@ import { sessionTimeoutMs, sessionTimeoutOf } from './config.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { MemberState } from './records.ts'
 
-/** Extends a member's session. Usually this only moves the deadline, which the active timer checks when it fires. */
 export function extendConsumerSession(
   context: GroupContext,
   groupId: string,
   memberId: string,
   timeoutMs: number = sessionTimeoutMs(context, groupId)
 ): void {
-  const { sessions } = context.softStateOf(groupId)
-  const deadlineMs = context.now.monotonicMs + timeoutMs
-  const session = sessions.get(memberId)
-  if (session !== undefined && session.timerAtMs <= deadlineMs) {
-    session.deadlineMs = deadlineMs
-    return
-  }
-  context.cancelTimer(session?.timer)
-  setSessionTimer(context, { groupId, memberId, deadlineMs })
-}
-
-/** Sets the session timer of a member that has none. */
-export function setSessionTimer(
-  context: GroupContext,
-  {
-    groupId,
-    memberId,
-    deadlineMs
-  }: { readonly groupId: string; readonly memberId: string; readonly deadlineMs: number }
-): void {
-  const delayMs = deadlineMs - context.now.monotonicMs
-  const timer = context.setTimer(delayMs, { type: 'consumer-session-timer', groupId, memberId })
-  context.softStateOf(groupId).sessions.set(memberId, { deadlineMs, timer, timerAtMs: deadlineMs })
+  context.softStateOf(groupId).sessions.extend(context, memberId, timeoutMs)
 }
 
 export function cancelMemberTimers(context: GroupContext, groupId: string, memberId: string): void {
   const { sessions, rebalances } = context.softStateOf(groupId)
-  context.cancelTimer(sessions.get(memberId)?.timer)
-  sessions.delete(memberId)
+  sessions.end(context, memberId)
   context.cancelTimer(rebalances.get(memberId))
   rebalances.delete(memberId)
   cancelClassicDeadline(context, groupId, memberId)
@@ -74,7 +50,7 @@ export function watchMembers(context: GroupContext, group: ConsumerGroup): void 
   const { sessions, rebalances } = context.softStateOf(groupId)
   for (const [memberId, member] of group.members.entries()) {
     const { rebalanceTimeoutMs } = member
-    if (!sessions.has(memberId)) {
+    if (sessions.deadlineOf(memberId) === undefined) {
       extendConsumerSession(context, groupId, memberId, sessionTimeoutOf(context, groupId, member))
     }
     const current = group.currentOf(memberId)

@@ -1,11 +1,5 @@
 import type { CommittedAnswer } from '../../runtime/core.ts'
-
-/** When a member's session ends if it sends nothing until then. A timer that fires earlier is set again. */
-interface ConsumerSession {
-  deadlineMs: number
-  timer: number
-  timerAtMs: number
-}
+import { MemberSessions } from '../member-sessions.ts'
 
 /** The request that a member of the classic protocol has to send next: JoinGroup or SyncGroup. */
 export type ClassicStep = 'join' | 'sync'
@@ -17,7 +11,7 @@ interface ClassicDeadline {
 
 /** The soft state of a consumer group, which a failover may lose. */
 export interface ConsumerSoftState {
-  readonly sessions: Map<string, ConsumerSession>
+  readonly sessions: MemberSessions
   /** Timers of members that have to give up partitions. */
   readonly rebalances: Map<string, number>
   /** The requests that members of the classic protocol have to send next, with their timers. */
@@ -35,9 +29,9 @@ export interface ConsumerSoftState {
   waitingAnswers: CommittedAnswer[] | undefined
 }
 
-export function createConsumerSoftState(): ConsumerSoftState {
+export function createConsumerSoftState(groupId: string): ConsumerSoftState {
   return {
-    sessions: new Map(),
+    sessions: new MemberSessions((memberId) => ({ type: 'consumer-session-timer', groupId, memberId })),
     rebalances: new Map(),
     classicDeadlines: new Map(),
     topicChangesSeen: -1,

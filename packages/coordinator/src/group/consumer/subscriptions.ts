@@ -55,7 +55,7 @@ export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): numb
 const TWO_TO_32 = 2 ** 32
 
 /** 53 bits, as many as fit into a number, of two 32-bit multiplicative hashes with different constants. */
-function hash53(text: string): number {
+export function hash53(text: string): number {
   let low = 0x811c9dc5
   let high = 0x9e3779b9
   for (let index = 0; index < text.length; index++) {

@@ -1,21 +1,13 @@
 import type { GroupContext } from '../context.ts'
 import { fenceMember } from './leave.ts'
 import { MemberState } from './records.ts'
-import { setSessionTimer } from './sessions.ts'
 import type { ClassicStep } from './soft-state.ts'
 
 /** A member's session may have ended. */
 export function onConsumerSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
-  const { sessions } = context.softStateOf(groupId)
-  const session = sessions.get(memberId)
-  sessions.delete(memberId)
+  if (!context.softStateOf(groupId).sessions.onTimer(context, memberId)) return
   const group = context.state.consumerGroups.get(groupId)
-  if (session === undefined || group?.members.has(memberId) !== true) return
-  if (context.now.monotonicMs < session.deadlineMs) {
-    setSessionTimer(context, { groupId, memberId, deadlineMs: session.deadlineMs })
-    return
-  }
-  fenceMember(context, group, { memberId, cause: 'session timeout' })
+  if (group?.members.has(memberId) === true) fenceMember(context, group, { memberId, cause: 'session timeout' })
 }
 
 /** The time to give up partitions is over. A member that still has to is removed. */

@@ -6,7 +6,7 @@ import { extendSession } from '../classic/session.ts'
 import { checkCommitOfMember } from '../consumer/member-offsets.ts'
 import { extendConsumerSession } from '../consumer/sessions.ts'
 import type { GroupContext } from '../context.ts'
-import { groupExists } from '../groups.ts'
+import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 
@@ -33,6 +33,7 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
  */
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
+  if (groupTypeOf(context.state, groupId) === 'share') return ErrorCode.GROUP_ID_NOT_FOUND
   const consumerGroup = context.state.consumerGroups.get(groupId)
   if (consumerGroup !== undefined)
     return checkCommitOfMember(context, consumerGroup, { memberId, memberEpoch: generation, version })

@@ -61,7 +61,8 @@ function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: stri
  * others are not known.
  */
 function validate(context: GroupContext, groupId: string): ErrorCode {
-  if (groupTypeOf(context.state, groupId) === 'consumer') return ErrorCode.NONE
+  const type = groupTypeOf(context.state, groupId)
+  if (type !== 'classic') return type === 'consumer' ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND
   switch (classicStateOf(context.state, groupId)) {
     case GroupStateName.dead:
       return ErrorCode.GROUP_ID_NOT_FOUND

@@ -3,7 +3,7 @@ import type { TxnOffsetCommitRequest } from '@gregor/protocol/messages/txn-offse
 import { GroupStateName } from '../classic/classic-group.ts'
 import { isPresentGeneration, validateMember } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
-import { groupExists } from '../groups.ts'
+import { groupExists, groupTypeOf } from '../groups.ts'
 import type { TxnOffsetCommitInput } from '../inputs.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 
@@ -25,6 +25,7 @@ export function commitTransactionalOffsets(
  */
 function validate(context: GroupContext, request: TxnOffsetCommitRequest): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
+  if (groupTypeOf(context.state, groupId) === 'share') return ErrorCode.GROUP_ID_NOT_FOUND
   const anonymous = generation < 0 && memberId === '' && groupInstanceId === null
   const consumerGroup = context.state.consumerGroups.get(groupId)
   if (consumerGroup !== undefined) {

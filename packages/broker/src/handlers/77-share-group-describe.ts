@@ -1,0 +1,23 @@
+import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
+import { undescribedGroup, withGroupOperations } from '../groups/described-groups.ts'
+import type { GroupPort } from '../ports.ts'
+import { serve } from '../requests/api-registry.ts'
+
+/**
+ * ShareGroupDescribe: v1
+ *
+ * Behavior:
+ * - Returns epochs, members and assignments of share groups (KIP-932) that this broker coordinates. Unknown groups and those of
+ *   other types are GROUP_ID_NOT_FOUND.
+ */
+export const shareGroupDescribeHandler = serve(
+  ShareGroupDescribeApi,
+  ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
+    handle: async ({ groupIds, includeAuthorizedOperations }) => {
+      const described = await Promise.all(groupIds.map((groupId) => groups.shareGroups.describe(groupId)))
+      return { groups: includeAuthorizedOperations ? described.map(withGroupOperations) : described }
+    },
+    failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => undescribedGroup(groupId, failure)) }),
+    errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
+  })
+)

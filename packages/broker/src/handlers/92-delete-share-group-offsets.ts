@@ -1,0 +1,19 @@
+import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
+import type { GroupPort } from '../ports.ts'
+import { serve } from '../requests/api-registry.ts'
+
+/**
+ * DeleteShareGroupOffsets: v0
+ *
+ * Behavior:
+ * - Removes all that a share group without members knows of some topics. If it reads them again, share.auto.offset.reset applies.
+ * - A topic in which the group has no state is UNKNOWN_TOPIC_OR_PARTITION.
+ */
+export const deleteShareGroupOffsetsHandler = serve(
+  DeleteShareGroupOffsetsApi,
+  ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
+    handle: (request) => groups.shareGroups.deleteOffsets(request),
+    failed: (failure) => ({ ...failure, responses: [] }),
+    errorCodes: ({ errorCode, responses }) => [errorCode, ...responses.map((topic) => topic.errorCode)]
+  })
+)

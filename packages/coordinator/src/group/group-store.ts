@@ -1,0 +1,69 @@
+import type { VersionedMap } from '../runtime/versioned-map.ts'
+
+/** A group whose hard state is made of several records. */
+interface StoredGroup<Record> {
+  readonly exists: boolean
+  readonly existsCommitted: boolean
+  /** The group is gone and would stay so after a rollback. */
+  readonly isVacant: boolean
+  replay(record: Record): void
+}
+
+/** The consumer groups or the share groups of a coordinator partition. */
+export class GroupStore<
+  Record extends { readonly group: string; readonly value: unknown },
+  Group extends StoredGroup<Record>
+> {
+  private readonly create: (groupId: string) => Group
+  private readonly groups = new Map<string, Group>()
+
+  constructor(create: (groupId: string) => Group) {
+    this.create = create
+  }
+
+  /** The group by the newest state, or undefined if it does not exist. */
+  get(groupId: string): Group | undefined {
+    const group = this.groups.get(groupId)
+    return group?.exists === true ? group : undefined
+  }
+
+  /** The group by committed state, or undefined if it does not exist. */
+  committed(groupId: string): Group | undefined {
+    const group = this.groups.get(groupId)
+    return group?.existsCommitted === true ? group : undefined
+  }
+
+  /** All groups, by the newest state. */
+  *[Symbol.iterator](): Generator<Group> {
+    for (const group of this.groups.values()) if (group.exists) yield group
+  }
+
+  replay(record: Record): void {
+    let group = this.groups.get(record.group)
+    if (group === undefined) {
+      // A tombstone whose group is gone: compaction has removed its other records.
+      if (record.value === null) return
+      this.groups.set(record.group, (group = this.create(record.group)))
+    }
+    group.replay(record)
+  }
+
+  /** Frees the memory of a deleted group. */
+  prune(groupId: string): void {
+    if (this.groups.get(groupId)?.isVacant === true) this.groups.delete(groupId)
+  }
+
+  /** Frees the memory of all deleted groups. */
+  pruneAll(): void {
+    for (const groupId of this.groups.keys()) this.prune(groupId)
+  }
+}
+
+/** The key in maps for records of which a group has only one. */
+export const ONLY = 0
+
+/** Applies the value of a record, or its tombstone. */
+export function put<Key, Value>(map: VersionedMap<Key, Value>, key: Key, value: Value | null): void {
+  if (value === null) map.delete(key)
+  else map.set(key, value)
+}

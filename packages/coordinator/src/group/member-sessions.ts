@@ -1,0 +1,59 @@
+import type { GroupContext } from './context.ts'
+import type { GroupInput } from './inputs.ts'
+
+/** When a member's session ends if it sends nothing until then. A timer that fires earlier is set again. */
+interface Session {
+  deadlineMs: number
+  readonly timer: number
+  readonly timerAtMs: number
+}
+
+/** The sessions of the members of a consumer group or a share group. */
+export class MemberSessions {
+  private readonly sessions = new Map<string, Session>()
+  private readonly timerInput: (memberId: string) => GroupInput
+
+  constructor(timerInput: (memberId: string) => GroupInput) {
+    this.timerInput = timerInput
+  }
+
+  /** Undefined if the member has no session. */
+  deadlineOf(memberId: string): number | undefined {
+    return this.sessions.get(memberId)?.deadlineMs
+  }
+
+  /** Usually this only moves the deadline, which the active timer checks when it fires. */
+  extend(context: GroupContext, memberId: string, timeoutMs: number): void {
+    const deadlineMs = context.now.monotonicMs + timeoutMs
+    const session = this.sessions.get(memberId)
+    if (session !== undefined && session.timerAtMs <= deadlineMs) {
+      session.deadlineMs = deadlineMs
+      return
+    }
+    context.cancelTimer(session?.timer)
+    this.setTimer(context, memberId, deadlineMs)
+  }
+
+  /** The member's timer has fired. Returns whether its session is over. */
+  onTimer(context: GroupContext, memberId: string): boolean {
+    const deadlineMs = this.deadlineOf(memberId)
+    if (deadlineMs === undefined) return false
+    if (context.now.monotonicMs >= deadlineMs) return this.sessions.delete(memberId)
+    this.setTimer(context, memberId, deadlineMs)
+    return false
+  }
+
+  end(context: GroupContext, memberId: string): void {
+    context.cancelTimer(this.sessions.get(memberId)?.timer)
+    this.sessions.delete(memberId)
+  }
+
+  endAll(context: GroupContext): void {
+    for (const memberId of this.sessions.keys()) this.end(context, memberId)
+  }
+
+  private setTimer(context: GroupContext, memberId: string, deadlineMs: number): void {
+    const timer = context.setTimer(deadlineMs - context.now.monotonicMs, this.timerInput(memberId))
+    this.sessions.set(memberId, { deadlineMs, timer, timerAtMs: deadlineMs })
+  }
+}

@@ -1,0 +1,84 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { AlterShareGroupOffsetsResponse } from '@gregor/protocol/messages/alter-share-group-offsets'
+import { refusal, type Refusal } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import { appendShareChange } from './changes.ts'
+import {
+  initializationOf,
+  type PartitionStart,
+  recordsAfterInitialization,
+  UNCHOSEN_OFFSET
+} from './initialize-states.ts'
+import type { AlterOffsetsInput } from './inputs.ts'
+import { offsetsAnswer, offsetsFailure, SUCCESS } from './offsets-responses.ts'
+import { openEmptyShareGroup } from './open-group.ts'
+import type { CallOutcome } from './state-calls.ts'
+import { startJob, waitForJob } from './state-jobs.ts'
+
+/** A topic of the request. Each partition has the index of its start, or the reason why it has none. */
+interface PlannedTopic {
+  readonly topicName: string
+  readonly topicId: string
+  readonly partitions: readonly { readonly partition: number; readonly start: number | Refusal }[]
+}
+
+/** AlterShareGroupOffsets (key 91): sets where a group without members begins. It creates the group if there is none. */
+export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInput): void {
+  const { requestId } = input
+  const { groupId } = input.request
+  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, offsetsFailure(refused))
+  const group = openEmptyShareGroup(context, groupId, { creates: true })
+  if ('errorCode' in group) return refuse(group)
+  if (waitForJob(context, groupId, { input, refuse })) return
+  const { topics, starts } = plan(context, input)
+  if (starts.length === 0) return context.respond(requestId, responseOf(topics, []))
+  const { records, calls } = initializationOf(context, group, starts)
+  startJob(context, groupId, {
+    records,
+    calls,
+    refuse: (next, refused) => refuse(refused, next),
+    finish(next, current, outcomes) {
+      const count = outcomes.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length
+      if (count > 0) next.emit({ type: 'offsets-set', group: groupId, count })
+      const answers = [offsetsAnswer(requestId, responseOf(topics, outcomes))]
+      appendShareChange(next, groupId, recordsAfterInitialization(next, current, { calls, outcomes }), { answers })
+    }
+  })
+}
+
+function plan(
+  { cluster }: GroupContext,
+  { request }: AlterOffsetsInput
+): { readonly topics: readonly PlannedTopic[]; readonly starts: readonly PartitionStart[] } {
+  const starts: PartitionStart[] = []
+  const indexes = new Map<string, number>()
+  const topics = request.topics.map(({ topicName, partitions: asked }) => {
+    const topic = cluster.topics.byName(topicName)
+    const topicId = topic?.id ?? ZERO_TOPIC_ID
+    const partitions = asked.map(({ partitionIndex: partition, startOffset }) => {
+      const name = `${topicName}-${partition}`
+      if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
+        return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no partition ${name}`) }
+      }
+      // If the request names a partition twice, the last offset counts.
+      const start = indexes.get(name) ?? starts.length
+      indexes.set(name, start)
+      starts[start] = { topicId, partition, startOffset: Math.max(startOffset, UNCHOSEN_OFFSET) }
+      return { partition, start }
+    })
+    return { topicName, topicId, partitions }
+  })
+  return { topics, starts }
+}
+
+function responseOf(topics: readonly PlannedTopic[], outcomes: readonly CallOutcome[]): AlterShareGroupOffsetsResponse {
+  const responses = topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map(({ partition, start }) => {
+      const { errorCode, errorMessage } = typeof start === 'number' ? outcomes[start]! : start
+      return { partitionIndex: partition, errorCode, errorMessage }
+    })
+  }))
+  return { throttleTimeMs: 0, ...SUCCESS, responses }
+}

@@ -1,0 +1,85 @@
+import { ErrorCode } from '@gregor/protocol'
+import { groupAppendError } from '../answers.ts'
+import type { GroupCompletion, GroupContext } from '../context.ts'
+import { shareConfigOf } from './config.ts'
+import type { ShareRecord } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
+
+/** The most partitions that the target assignments of one append list. They fit into a batch easily. */
+const PARTITIONS_PER_APPEND_MAX = 50_000
+const RETRY_MS_MIN = 250
+const RETRY_MS_MAX = 10_000
+const REFUSAL_PAUSE_MS = 1000
+
+/**
+ * Appends a change to a share group. A large target assignment takes several appends. If only some of them are
+ * committed, the target epoch is missing, and the next heartbeat assigns again.
+ */
+export function appendShareChange(
+  context: GroupContext,
+  groupId: string,
+  records: readonly ShareRecord[],
+  { answers = [], whenComplete }: GroupCompletion = {}
+): void {
+  const parts = split(records)
+  for (const part of parts.slice(0, -1)) context.append(part, {})
+  context.append(parts.at(-1)!, {
+    answers,
+    whenComplete(next, errorCode) {
+      if (errorCode !== ErrorCode.NONE) onRefused(next, groupId, errorCode)
+      whenComplete?.(next, errorCode)
+      forgetIfGone(next, groupId)
+    }
+  })
+}
+
+function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[])[] {
+  const parts: ShareRecord[][] = [[]]
+  let partitionCount = 0
+  for (const record of records) {
+    if (partitionCount > PARTITIONS_PER_APPEND_MAX) {
+      parts.push([])
+      partitionCount = 0
+    }
+    parts.at(-1)!.push(record)
+    if (record.type !== 'share-target') continue
+    for (const partitions of record.value?.values() ?? []) partitionCount += partitions.length
+  }
+  return parts
+}
+
+/** The rollback may have brought back members, which need sessions, and states that are still to be made or deleted. */
+function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
+  const group = context.state.shareGroups.get(groupId)
+  if (group === undefined) return
+  context.emit({ type: 'change-refused', group: groupId, errorCode: groupAppendError(errorCode) })
+  watchShareMembers(context, group)
+  planUpkeep(context, groupId, REFUSAL_PAUSE_MS)
+}
+
+/** Gives a session to each member that has none, after a failover or a rollback. */
+export function watchShareMembers(context: GroupContext, { groupId, members }: ShareGroup): void {
+  const { sessions } = context.shareSoftStateOf(groupId)
+  const timeoutMs = shareConfigOf(context, groupId)['share.session.timeout.ms']
+  for (const memberId of members.keys()) {
+    if (sessions.deadlineOf(memberId) === undefined) sessions.extend(context, memberId, timeoutMs)
+  }
+}
+
+/** Has the group's states looked after, once the records of this input are applied. After failures that takes longer. */
+export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
+  const soft = context.shareSoftStateOf(groupId)
+  const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
+  soft.upkeepTimer ??= context.setTimer(Math.max(pauseMs, leastMs), { type: 'share-upkeep-timer', groupId })
+}
+
+/** Drops the soft state of a group that was deleted, or not created after all. */
+export function forgetIfGone(context: GroupContext, groupId: string): void {
+  const { shareGroups, shareSoftState } = context.state
+  const soft = shareSoftState.get(groupId)
+  if (shareGroups.get(groupId) !== undefined || soft?.job !== undefined) return
+  soft?.sessions.endAll(context)
+  context.cancelTimer(soft?.upkeepTimer)
+  shareSoftState.delete(groupId)
+  shareGroups.prune(groupId)
+}

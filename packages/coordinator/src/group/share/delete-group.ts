@@ -1,0 +1,48 @@
+import { ErrorCode } from '@gregor/protocol'
+import { groupAnswer } from '../answers.ts'
+import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import type { DeleteGroupInput } from '../inputs.ts'
+import { appendShareChange } from './changes.ts'
+import { deletionOf } from './delete-states.ts'
+import { SUCCESS } from './offsets-responses.ts'
+import { openEmptyShareGroup } from './open-group.ts'
+import type { ShareRecord } from './records.ts'
+import { firstFailure, startJob, waitForJob } from './state-jobs.ts'
+import { topicsWithState } from './state-partitions.ts'
+
+/**
+ * DeleteGroups (key 42) for a share group: first its states, then the group. If that is interrupted, the states are still
+ * deleted, and the empty group stays until the request is repeated.
+ */
+export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput): void {
+  const { groupId, requestId } = input
+  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, { groupId, ...refused })
+  const off = context.cluster.whyNoShareGroups()
+  if (off !== undefined) return refuse(refusal(ErrorCode.UNSUPPORTED_VERSION, off))
+  const group = openEmptyShareGroup(context, groupId, { creates: false })
+  if ('errorCode' in group) return refuse(group)
+  if (waitForJob(context, groupId, { input, refuse })) return
+  const topicIds = topicsWithState(group.states)
+  if (topicIds.size === 0) return appendTombstones(context, input)
+  startJob(context, groupId, {
+    ...deletionOf(context, group, topicIds),
+    refuse: (next, refused) => refuse(refused, next),
+    finish(next, _group, outcomes) {
+      const failure = firstFailure(outcomes)
+      if (failure === undefined) appendTombstones(next, input)
+      else refuse(failure, next)
+    }
+  })
+}
+
+function appendTombstones(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
+  const types = ['share-states', 'share-target-epoch', 'share-group'] as const
+  const tombstones = types.map((type): ShareRecord => ({ type, group: groupId, value: null }))
+  appendShareChange(context, groupId, tombstones, {
+    answers: [groupAnswer(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...refusalOf(errorCode) }))],
+    whenComplete(next, errorCode) {
+      if (errorCode === ErrorCode.NONE) next.emit({ type: 'group-deleted', group: groupId, cause: 'request' })
+    }
+  })
+}

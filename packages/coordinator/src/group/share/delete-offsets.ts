@@ -1,0 +1,54 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { DeleteShareGroupOffsetsResponseTopic } from '@gregor/protocol/messages/delete-share-group-offsets'
+import { refusal, type Refusal } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import { appendShareChange } from './changes.ts'
+import { deletionFailures, deletionOf, recordsAfterDeletion } from './delete-states.ts'
+import type { DeleteOffsetsInput } from './inputs.ts'
+import { offsetsAnswer, offsetsFailure, SUCCESS } from './offsets-responses.ts'
+import { openEmptyShareGroup } from './open-group.ts'
+import type { ShareGroup } from './share-group.ts'
+import { startJob, waitForJob } from './state-jobs.ts'
+import { topicsWithState } from './state-partitions.ts'
+
+/** DeleteShareGroupOffsets (key 92): a group without members forgets where it is in some topics. */
+export function deleteShareOffsets(context: GroupContext, input: DeleteOffsetsInput): void {
+  const { requestId } = input
+  const { groupId } = input.request
+  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, offsetsFailure(refused))
+  const group = openEmptyShareGroup(context, groupId, { creates: false })
+  if ('errorCode' in group) return refuse(group)
+  if (waitForJob(context, groupId, { input, refuse })) return
+  const topics = checkTopics(context, group, input)
+  const topicIds = new Set(topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ topicId }) => topicId))
+  if (topicIds.size === 0) return context.respond(requestId, { throttleTimeMs: 0, ...SUCCESS, responses: topics })
+  const deletion = deletionOf(context, group, topicIds)
+  startJob(context, groupId, {
+    ...deletion,
+    refuse: (next, refused) => refuse(refused, next),
+    finish(next, current, outcomes) {
+      const failures = deletionFailures({ ...deletion, outcomes })
+      const count = deletion.calls.filter(({ topicId }) => !failures.has(topicId)).length
+      if (count > 0) next.emit({ type: 'offsets-removed', group: groupId, count, cause: 'request' })
+      const responses = topics.map((topic) => ({ ...topic, ...failures.get(topic.topicId) }))
+      const answers = [offsetsAnswer(requestId, { throttleTimeMs: 0, ...SUCCESS, responses })]
+      appendShareChange(next, groupId, recordsAfterDeletion(next, current, { ...deletion, outcomes }), { answers })
+    }
+  })
+}
+
+function checkTopics(
+  { cluster }: GroupContext,
+  { groupId, states }: ShareGroup,
+  { request }: DeleteOffsetsInput
+): readonly DeleteShareGroupOffsetsResponseTopic[] {
+  const known = topicsWithState(states)
+  return request.topics.map(({ topicName }) => {
+    const topicId = cluster.topics.byName(topicName)?.id ?? ZERO_TOPIC_ID
+    if (known.has(topicId)) return { topicName, topicId, ...SUCCESS }
+    const message =
+      topicId === ZERO_TOPIC_ID ? `There is no topic ${topicName}` : `Group ${groupId} has no offsets in ${topicName}`
+    return { topicName, topicId: ZERO_TOPIC_ID, ...refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
+  })
+}

@@ -1,0 +1,44 @@
+import { ErrorCode } from '@gregor/protocol'
+import { partitionsIn } from '../consumer/assignment.ts'
+import type { GroupContext } from '../context.ts'
+import { nextEpoch } from './epochs.ts'
+import type { ShareRecord } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
+import type { CallOutcome, StateCall } from './state-calls.ts'
+import { forgetTopics, markDeleting, namesOf, partitionsOfTopics } from './state-partitions.ts'
+
+interface Deletion {
+  readonly topicIds: ReadonlySet<string>
+  readonly records: readonly ShareRecord[]
+  readonly calls: readonly StateCall[]
+}
+
+type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
+
+/** The records and calls that delete a group's states in topics. The record names no partitions, so all are deleted. */
+export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
+  const { topics } = context.cluster
+  const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))
+  return {
+    topicIds,
+    records: nextEpoch(context, group, { states: markDeleting(group.states, topicIds) }).records,
+    calls: Array.from(partitionsIn(partitions), ([topicId, partition]) => ({ topicId, partition }))
+  }
+}
+
+/** For each topic that may still have a state, the reason. */
+export function deletionFailures({ calls, outcomes }: FinishedDeletion): ReadonlyMap<string, CallOutcome> {
+  const byTopic = calls.map(({ topicId }, index) => [topicId, outcomes[index]!] as const)
+  return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
+}
+
+/** Forgets the topics whose states are all gone. The others are tried again. */
+export function recordsAfterDeletion(
+  context: GroupContext,
+  group: ShareGroup,
+  deletion: FinishedDeletion
+): readonly ShareRecord[] {
+  const failures = deletionFailures(deletion)
+  const states = forgetTopics(group.states, (topicId) => deletion.topicIds.has(topicId) && !failures.has(topicId))
+  return nextEpoch(context, group, { states }).records
+}

@@ -1,0 +1,44 @@
+import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
+import { namedLists, NO_PARTITIONS } from '../consumer/assignment.ts'
+import { consumerDescribeFailure, OPERATIONS_NOT_ASKED } from '../consumer/describe.ts'
+import type { Refusal } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import { assignorOf, shareConfigOf } from './config.ts'
+import type { ShareDescribeInput, SharePartitionsInput } from './inputs.ts'
+import { SUCCESS } from './offsets-responses.ts'
+import { noShareGroup } from './open-group.ts'
+import { shareStateOf } from './share-group.ts'
+
+/** ShareGroupDescribe (key 77) for one group, by committed state. */
+export function describeShareGroup(context: GroupContext, { groupId, requestId }: ShareDescribeInput): void {
+  const group = context.state.shareGroups.committed(groupId)
+  if (group === undefined) {
+    context.respond(requestId, shareDescribeFailure(groupId, noShareGroup(context, groupId)))
+    return
+  }
+  const members = Array.from(group.members.committedEntries(), ([memberId, member]) => {
+    const { memberEpoch = 0, assigned = NO_PARTITIONS } = group.current.committed(memberId) ?? {}
+    const assignment = { topicPartitions: namedLists(context.cluster.topics, assigned) }
+    return { ...member, memberId, memberEpoch, assignment }
+  })
+  const { epoch, targetEpoch } = group.committed
+  context.respond(requestId, {
+    ...SUCCESS,
+    groupId,
+    groupState: shareStateOf(members.length),
+    groupEpoch: epoch,
+    assignmentEpoch: targetEpoch,
+    assignorName: assignorOf(shareConfigOf(context, groupId)),
+    members,
+    authorizedOperations: OPERATIONS_NOT_ASKED
+  })
+}
+
+export const shareDescribeFailure = (groupId: string, { errorCode, errorMessage }: Refusal): DescribedGroup =>
+  consumerDescribeFailure(groupId, errorCode, errorMessage)
+
+/** As with OffsetFetch, a group that does not exist has no offsets, which is no error. */
+export function listSharePartitions(context: GroupContext, { groupId, requestId }: SharePartitionsInput): void {
+  const partitions = context.state.shareGroups.committed(groupId)?.committed.states.initialized ?? NO_PARTITIONS
+  context.respond(requestId, partitions)
+}

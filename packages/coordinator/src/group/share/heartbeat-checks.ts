@@ -1,0 +1,47 @@
+import { ErrorCode } from '@gregor/protocol'
+import type { ShareGroupHeartbeatRequest } from '@gregor/protocol/messages/share-group-heartbeat'
+import { invalidHeartbeat, MemberEpoch } from '../consumer/heartbeat-checks.ts'
+import { refusal, type Refusal } from '../consumer/responses.ts'
+import type { ShareGroup } from './share-group.ts'
+
+/** A uuid in its long form. */
+const MEMBER_ID_LENGTH_MAX = 36
+
+/** Checks a request on its own, without the group. Returns undefined if it is valid. */
+export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): Refusal | undefined {
+  const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request
+  if (groupId === '') return invalidHeartbeat('the group id is empty')
+  if (memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
+    return invalidHeartbeat(`the member id must have 1 to ${MEMBER_ID_LENGTH_MAX} characters: use a random uuid`)
+  }
+  if (rackId === '') return invalidHeartbeat('the rack id is empty: leave it out, or give it a value')
+  if (memberEpoch < MemberEpoch.leaving) return invalidHeartbeat(`${memberEpoch} is no member epoch in a share group`)
+  if (memberEpoch === MemberEpoch.joining && (subscribedTopicNames ?? []).length === 0) {
+    return invalidHeartbeat('a member that joins must give the names of its topics')
+  }
+  return undefined
+}
+
+/** Checks the sender against the group. Any member may join again with epoch 0, also one that was fenced. */
+export function checkShareMember(
+  group: ShareGroup,
+  { groupId, memberId, memberEpoch }: ShareGroupHeartbeatRequest,
+  sizeMax: number
+): Refusal | undefined {
+  const isKnown = group.members.has(memberId)
+  if (memberEpoch === MemberEpoch.joining) {
+    if (isKnown || group.members.size < sizeMax) return undefined
+    const message = `Group ${groupId} has ${sizeMax} members, as many as it may have (group.share.max.size)`
+    return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
+  }
+  if (!isKnown) {
+    return refusal(
+      ErrorCode.UNKNOWN_MEMBER_ID,
+      `${memberId} is no member of ${groupId}: join again with member epoch 0`
+    )
+  }
+  const current = group.current.get(memberId)
+  if ([MemberEpoch.leaving, current?.memberEpoch, current?.previousMemberEpoch].includes(memberEpoch)) return undefined
+  const message = `The member has epoch ${current?.memberEpoch ?? 0}, not ${memberEpoch}: join again with member epoch 0`
+  return refusal(ErrorCode.FENCED_MEMBER_EPOCH, message)
+}

@@ -1,0 +1,79 @@
+import { MemberEpoch } from '../consumer/heartbeat-checks.ts'
+import { heartbeatAnswer, heartbeatFailure, heartbeatLeft, type Refusal } from '../consumer/responses.ts'
+import { normalizedNames, sameNames } from '../consumer/subscriptions.ts'
+import type { GroupContext } from '../context.ts'
+import { answerMember, holdAnswer, lacksStates } from './answer-member.ts'
+import { appendShareChange, planUpkeep } from './changes.ts'
+import { shareConfigOf } from './config.ts'
+import { nextEpoch, type NextEpoch } from './epochs.ts'
+import { checkShareHeartbeat, checkShareMember } from './heartbeat-checks.ts'
+import type { ShareHeartbeatInput } from './inputs.ts'
+import { removeShareMember } from './leave.ts'
+import { openShareGroup } from './open-group.ts'
+import type { ShareMember } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
+import { waitForJob } from './state-jobs.ts'
+
+/** ShareGroupHeartbeat (key 76): a member joins, stays, changes its subscription or leaves (KIP-932). */
+export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput): void {
+  const { request, requestId } = input
+  const { groupId, memberId, memberEpoch } = request
+  const refuse = (refusal: Refusal): void => context.respond(requestId, heartbeatFailure(refusal))
+  const creates = memberEpoch === MemberEpoch.joining
+  const group = checkShareHeartbeat(request) ?? openShareGroup(context, groupId, { creates })
+  if ('errorCode' in group) return refuse(group)
+  // The group stays empty while an administrator changes its offsets.
+  const isAdministered = context.state.shareSoftState.get(groupId)?.job?.refuse !== undefined
+  if (isAdministered && waitForJob(context, groupId, { input, refuse })) return
+  const problem = checkShareMember(group, request, context.settings['group.share.max.size'])
+  if (problem !== undefined) return refuse(problem)
+  if (memberEpoch !== MemberEpoch.leaving) return stay(context, group, input)
+  const answers = [heartbeatAnswer(requestId, heartbeatLeft(memberId, memberEpoch))]
+  removeShareMember(context, group, { memberId, cause: 'left', answers })
+}
+
+function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInput): void {
+  const { groupId, memberId, subscribedTopicNames } = input.request
+  const soft = context.shareSoftStateOf(groupId)
+  soft.sessions.extend(context, memberId, shareConfigOf(context, groupId)['share.session.timeout.ms'])
+  const member = updatedMember(group.members.get(memberId), input)
+  const next = admit(context, group, { memberId, value: member })
+  const isWaiting = lacksStates(context, group, member)
+  if (isWaiting) planUpkeep(context, groupId)
+  // The states take a moment to make. A member that is told to come back would lose a heartbeat interval.
+  if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
+    holdAnswer(context, input)
+    if (next !== undefined) appendShareChange(context, groupId, next.records)
+  } else answerMember(context, group, input, { member, next })
+}
+
+/** The next epoch, if the member is new or has changed. */
+function admit(
+  context: GroupContext,
+  group: ShareGroup,
+  member: { readonly memberId: string; readonly value: ShareMember }
+): NextEpoch | undefined {
+  const before = group.members.get(member.memberId)
+  if (before !== undefined) return sameMember(before, member.value) ? undefined : nextEpoch(context, group, { member })
+  const { clientId, clientHost } = member.value
+  const joined = { group: group.groupId, member: member.memberId, instance: null, clientId, clientHost }
+  context.emit({ type: 'member-joined', ...joined, protocol: 'share' })
+  return nextEpoch(context, group, { member })
+}
+
+/** The member with the values of the request. Null fields keep their previous values. */
+function updatedMember(before: ShareMember | undefined, input: ShareHeartbeatInput): ShareMember {
+  const { rackId, subscribedTopicNames: names } = input.request
+  return {
+    rackId: rackId ?? before?.rackId ?? null,
+    clientId: input.clientId,
+    clientHost: input.clientHost,
+    subscribedTopicNames: names === null ? (before?.subscribedTopicNames ?? []) : normalizedNames(names)
+  }
+}
+
+const sameMember = (left: ShareMember, right: ShareMember): boolean =>
+  left.rackId === right.rackId &&
+  left.clientId === right.clientId &&
+  left.clientHost === right.clientHost &&
+  sameNames(left.subscribedTopicNames, right.subscribedTopicNames)

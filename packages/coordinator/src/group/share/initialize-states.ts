@@ -1,0 +1,44 @@
+import { ErrorCode } from '@gregor/protocol'
+import { assignmentOf } from '../consumer/assignment.ts'
+import type { GroupContext } from '../context.ts'
+import { nextEpoch } from './epochs.ts'
+import type { ShareRecord } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
+import type { CallOutcome, StateCall } from './state-calls.ts'
+import { markInitialized, meetTopics, namesOf, partitionsOfTopics } from './state-partitions.ts'
+
+/** The start offset with which the partition's leader chooses one, by share.auto.offset.reset. */
+export const UNCHOSEN_OFFSET = -1
+
+export interface PartitionStart {
+  readonly topicId: string
+  readonly partition: number
+  readonly startOffset: number
+}
+
+/**
+ * The records and calls that make or replace states. Each attempt has a new group epoch as its state epoch, which fences
+ * earlier attempts that arrive late, and leaders that have read the state before.
+ */
+export function initializationOf(
+  context: GroupContext,
+  group: ShareGroup,
+  starts: readonly PartitionStart[]
+): { readonly records: readonly ShareRecord[]; readonly calls: readonly StateCall[] } {
+  const { topics } = context.cluster
+  const names = namesOf(topics, new Set(starts.map(({ topicId }) => topicId)))
+  const states = meetTopics(group.states, partitionsOfTopics(topics, names))
+  const { epoch: stateEpoch, records } = nextEpoch(context, group, { states })
+  return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
+}
+
+/** Notes the partitions whose state exists now, and assigns them. */
+export function recordsAfterInitialization(
+  context: GroupContext,
+  group: ShareGroup,
+  { calls, outcomes }: { readonly calls: readonly StateCall[]; readonly outcomes: readonly CallOutcome[] }
+): readonly ShareRecord[] {
+  const done = calls.filter((_, index) => outcomes[index]!.errorCode === ErrorCode.NONE)
+  const partitions = assignmentOf(done.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })))
+  return nextEpoch(context, group, { states: markInitialized(group.states, partitions) }).records
+}

@@ -1,0 +1,76 @@
+import type {
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponse
+} from '@gregor/protocol/messages/alter-share-group-offsets'
+import type {
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponse
+} from '@gregor/protocol/messages/delete-share-group-offsets'
+import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
+import type {
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponse
+} from '@gregor/protocol/messages/share-group-heartbeat'
+import type { RequestId } from '../../runtime/core.ts'
+import type { Assignment } from '../consumer/assignment.ts'
+import type { CallOutcome, StateTask } from './state-calls.ts'
+
+export interface ShareHeartbeat {
+  readonly requestId: RequestId<ShareGroupHeartbeatResponse>
+  readonly request: ShareGroupHeartbeatRequest
+}
+
+export interface ShareHeartbeatInput extends ShareHeartbeat {
+  readonly type: 'share-heartbeat'
+  readonly clientId: string
+  readonly clientHost: string
+}
+
+/** The time to answer a heartbeat that was held back. */
+export interface HeldAnswerInput extends ShareHeartbeat {
+  readonly type: 'share-answer-timer'
+}
+
+export interface ShareDescribeInput {
+  readonly type: 'share-describe'
+  readonly requestId: RequestId<DescribedGroup>
+  readonly groupId: string
+}
+
+/** Asks for the partitions in which a group has a state. */
+export interface SharePartitionsInput {
+  readonly type: 'share-partitions'
+  readonly requestId: RequestId<Assignment>
+  readonly groupId: string
+}
+
+export interface AlterOffsetsInput {
+  readonly type: 'share-alter-offsets'
+  readonly requestId: RequestId<AlterShareGroupOffsetsResponse>
+  readonly request: AlterShareGroupOffsetsRequest
+}
+
+export interface DeleteOffsetsInput {
+  readonly type: 'share-delete-offsets'
+  readonly requestId: RequestId<DeleteShareGroupOffsetsResponse>
+  readonly request: DeleteShareGroupOffsetsRequest
+}
+
+/** The share coordinators have answered, or their time is over. */
+export interface TaskDoneInput {
+  readonly type: 'share-task-done'
+  readonly task: StateTask
+  /** In the order of the task's calls. */
+  readonly outcomes: readonly CallOutcome[]
+}
+
+export type ShareInput =
+  | ShareHeartbeatInput
+  | HeldAnswerInput
+  | ShareDescribeInput
+  | SharePartitionsInput
+  | AlterOffsetsInput
+  | DeleteOffsetsInput
+  | TaskDoneInput
+  | { readonly type: 'share-session-timer'; readonly groupId: string; readonly memberId: string }
+  | { readonly type: 'share-upkeep-timer'; readonly groupId: string }

@@ -1,0 +1,33 @@
+import type { CommittedAnswer } from '../../runtime/core.ts'
+import type { GroupContext } from '../context.ts'
+import type { RemovalCause } from '../events.ts'
+import { appendShareChange } from './changes.ts'
+import { nextEpoch } from './epochs.ts'
+import type { ShareGroup } from './share-group.ts'
+
+interface Removal {
+  readonly memberId: string
+  readonly cause: RemovalCause
+  readonly answers?: readonly CommittedAnswer[]
+}
+
+/** Removes a member. The others get its partitions with their next heartbeats. */
+export function removeShareMember(context: GroupContext, group: ShareGroup, removal: Removal): void {
+  const { groupId } = group
+  const { memberId, cause, answers = [] } = removal
+  const { clientId, clientHost } = group.members.get(memberId)!
+  context.shareSoftStateOf(groupId).sessions.end(context, memberId)
+  const member = { group: groupId, member: memberId, instance: null, clientId, clientHost }
+  context.emit({ type: 'member-removed', ...member, cause, reason: null }, group.current.get(memberId)?.assigned)
+  const { epoch, records } = nextEpoch(context, group, { member: { memberId, value: null } })
+  if (group.members.size === 1) context.emit({ type: 'became-empty', group: groupId, generation: epoch })
+  appendShareChange(context, groupId, records, { answers })
+}
+
+/** A member's session may have ended. */
+export function onShareSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
+  const { shareGroups, shareSoftState } = context.state
+  if (shareSoftState.get(groupId)?.sessions.onTimer(context, memberId) !== true) return
+  const group = shareGroups.get(groupId)
+  if (group?.members.has(memberId) === true) removeShareMember(context, group, { memberId, cause: 'session timeout' })
+}

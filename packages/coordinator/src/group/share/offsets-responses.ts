@@ -1,0 +1,23 @@
+import { ErrorCode } from '@gregor/protocol'
+import type { CommittedAnswer, RequestId } from '../../runtime/core.ts'
+import { groupAnswer } from '../answers.ts'
+import { type Refusal, refusalOf } from '../consumer/responses.ts'
+
+export const SUCCESS: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null }
+
+/** The response to AlterShareGroupOffsets or DeleteShareGroupOffsets. */
+interface OffsetsResponse<Topic> extends Refusal {
+  readonly throttleTimeMs: number
+  readonly responses: readonly Topic[]
+}
+
+export const offsetsFailure = (refusal: Refusal): OffsetsResponse<never> => ({
+  throttleTimeMs: 0,
+  ...refusal,
+  responses: []
+})
+
+export const offsetsAnswer = <Topic>(
+  requestId: RequestId<OffsetsResponse<Topic>>,
+  response: OffsetsResponse<Topic>
+): CommittedAnswer => groupAnswer(requestId, response, (errorCode) => offsetsFailure(refusalOf(errorCode)))

@@ -1,0 +1,35 @@
+import { ErrorCode } from '@gregor/protocol'
+import { UndoLog } from '../../runtime/undo-log.ts'
+import { refusal, type Refusal } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import { groupExists, groupTypeOf } from '../groups.ts'
+import { ShareGroup } from './share-group.ts'
+
+/** The share group with this id, or why there is none. With `creates`, a free id gets a group that has no records yet. */
+export function openShareGroup(
+  context: GroupContext,
+  groupId: string,
+  { creates }: { readonly creates: boolean }
+): ShareGroup | Refusal {
+  const group = context.state.shareGroups.get(groupId)
+  if (group !== undefined) return group
+  const isNew = creates && !groupExists(context.state, groupId)
+  return isNew ? new ShareGroup(groupId, new UndoLog()) : noShareGroup(context, groupId)
+}
+
+/** Like openShareGroup, for requests that change where the group is in its partitions. */
+export function openEmptyShareGroup(...open: Parameters<typeof openShareGroup>): ShareGroup | Refusal {
+  const group = openShareGroup(...open)
+  if ('errorCode' in group || group.members.size === 0) return group
+  const message = `Share group ${group.groupId} has members: stop them, or wait until their sessions have ended`
+  return refusal(ErrorCode.NON_EMPTY_GROUP, message)
+}
+
+export function noShareGroup({ state }: GroupContext, groupId: string): Refusal {
+  const type = groupTypeOf(state, groupId)
+  const message =
+    type !== 'share' && groupExists(state, groupId)
+      ? `Group ${groupId} is not a share group. It is a ${type} group: use another group id, or delete that group first`
+      : `Group ${groupId} not found.`
+  return refusal(ErrorCode.GROUP_ID_NOT_FOUND, message)
+}

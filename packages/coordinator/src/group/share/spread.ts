@@ -1,0 +1,32 @@
+/**
+ * Puts each item into one of `binCount` bins, so that the sizes of the bins differ by one at most. `before` has for each
+ * item the bins in which it was: it stays in one of them if there is room. Returns the bin of each item.
+ */
+export function spread(before: readonly (readonly number[])[], binCount: number): readonly number[] {
+  const least = Math.floor(before.length / binCount)
+  const sizes = Array<number>(binCount).fill(0)
+  const bins = Array<number | undefined>(before.length).fill(undefined)
+  /** How many more bins get an item beyond `least`. */
+  let extras = before.length % binCount
+  const isShort = (bin: number): boolean => sizes[bin]! < least
+  const hasRoom = (bin: number): boolean => isShort(bin) || (sizes[bin] === least && extras > 0)
+  const place = (choose: (item: number) => number | undefined): void => {
+    for (const item of bins.keys()) {
+      const bin = bins[item] === undefined ? choose(item) : undefined
+      if (bin === undefined) continue
+      bins[item] = bin
+      if (sizes[bin]!++ === least) extras--
+    }
+  }
+  place((item) => before[item]!.find(isShort))
+  place((item) => before[item]!.find(hasRoom))
+  // The rest is dealt in turn, so that a member gets partitions of several topics and brokers.
+  const open = [...sizes.keys()]
+  let turn = 0
+  place(() => {
+    while (!hasRoom(open[turn]!)) turn++
+    open.push(open[turn]!)
+    return open[turn++]
+  })
+  return bins as number[]
+}

@@ -1,0 +1,41 @@
+import { PartitionIndex, TopicId } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { SharePartitionKey, ShareStates, StateOutcome } from '../../share/share-states.ts'
+
+export interface StateCall {
+  readonly topicId: string
+  readonly partition: number
+  /** What the state is to begin with; undefined = it is deleted. */
+  readonly start?: Parameters<ShareStates['initialize']>[1]
+}
+
+/** What the core of a group wants from the share coordinators. */
+export interface StateTask {
+  readonly type: 'share-task'
+  readonly group: string
+  readonly calls: readonly StateCall[]
+}
+
+export interface CallOutcome extends StateOutcome {
+  /** The epoch of a newer state, if that has fenced the call. */
+  readonly stateEpoch?: number
+}
+
+export const stateKey = (groupId: string, topicId: string, partition: number): SharePartitionKey => ({
+  groupId,
+  topicId: TopicId(topicId),
+  partition: PartitionIndex(partition)
+})
+
+/** Makes all calls in one turn, so that they travel together. */
+export function runStateTask(states: ShareStates, { group, calls }: StateTask): Promise<readonly CallOutcome[]> {
+  return Promise.all(
+    calls.map(async ({ topicId, partition, start }) => {
+      const key = stateKey(group, topicId, partition)
+      if (start === undefined) return states.delete(key)
+      const outcome = await states.initialize(key, start)
+      if (outcome.errorCode !== ErrorCode.FENCED_STATE_EPOCH) return outcome
+      return { ...outcome, stateEpoch: (await states.readSummary(key)).stateEpoch }
+    })
+  )
+}

@@ -1,0 +1,105 @@
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { groupAppendError } from '../answers.ts'
+import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
+import type { GroupContext } from '../context.ts'
+import type { GroupInput } from '../inputs.ts'
+import { appendShareChange, planUpkeep } from './changes.ts'
+import type { TaskDoneInput } from './inputs.ts'
+import type { ShareRecord } from './records.ts'
+import type { ShareGroup } from './share-group.ts'
+import type { CallOutcome, StateCall, StateTask } from './state-calls.ts'
+
+const JOB_TIMEOUT_MS = 30_000
+const WAITING_MAX = 1000
+
+/**
+ * A change to a group's states at the share coordinators. A group runs one at a time: two would fence each other, or
+ * replace a state that members use already.
+ */
+interface StateJob {
+  /** They are committed before any call, so that another coordinator can go on. */
+  readonly records: readonly ShareRecord[]
+  readonly calls: readonly StateCall[]
+  /** `outcomes` are in the order of the calls. */
+  readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
+  /** Answers an administrator if the log refuses the records. Members do not join during a job that has this. */
+  readonly refuse?: (context: GroupContext, refusal: Refusal) => void
+}
+
+export interface RunningJob extends Pick<StateJob, 'finish' | 'refuse'> {
+  readonly task: StateTask
+  timer?: number
+}
+
+export function startJob(context: GroupContext, groupId: string, { records, calls, ...rest }: StateJob): void {
+  const task: StateTask = { type: 'share-task', group: groupId, calls }
+  const job: RunningJob = { ...rest, task }
+  context.shareSoftStateOf(groupId).job = job
+  appendShareChange(context, groupId, records, {
+    whenComplete(next, errorCode) {
+      if (errorCode === ErrorCode.NONE) return call(next, job)
+      job.refuse?.(next, refusalOf(groupAppendError(errorCode)))
+      return endJob(next, groupId)
+    }
+  })
+}
+
+function call(context: GroupContext, job: RunningJob): void {
+  const { task } = job
+  const late = refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'No share coordinator has answered in time')
+  job.timer = context.setTimer(JOB_TIMEOUT_MS, { type: 'share-task-done', task, outcomes: task.calls.map(() => late) })
+  context.run(task)
+}
+
+/** Outcomes that come after the time-out, or were meant for an earlier coordinator, are ignored. */
+export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneInput): void {
+  const { group: groupId } = task
+  const soft = context.state.shareSoftState.get(groupId)
+  if (soft?.job?.task !== task) return
+  context.cancelTimer(soft.job.timer)
+  for (const { stateEpoch = 0 } of outcomes) soft.foreignStateEpoch = Math.max(soft.foreignStateEpoch, stateEpoch)
+  noteFailure(context, groupId, firstFailure(outcomes))
+  soft.job.finish(context, context.state.shareGroups.get(groupId)!, outcomes)
+  endJob(context, groupId)
+}
+
+/** A failure that repeats is told once. */
+function noteFailure(context: GroupContext, groupId: string, failed: Refusal | undefined): void {
+  const soft = context.shareSoftStateOf(groupId)
+  const before = soft.failure
+  soft.failure = failed && {
+    count: (before?.count ?? 0) + 1,
+    message: failed.errorMessage ?? errorInfo(failed.errorCode).message
+  }
+  if (soft.failure === undefined || soft.failure.message === before?.message) return
+  context.emit({ type: 'share-states-failed', group: groupId, reason: soft.failure.message })
+}
+
+/** What has waited goes on through timers, so that each input sees the records of those before it. */
+function endJob(context: GroupContext, groupId: string): void {
+  const soft = context.shareSoftStateOf(groupId)
+  soft.job = undefined
+  for (const { timer, input } of soft.held.values()) {
+    context.cancelTimer(timer)
+    context.setTimer(0, input)
+  }
+  soft.held.clear()
+  for (const input of soft.waiting.splice(0)) context.setTimer(0, input)
+  planUpkeep(context, groupId)
+}
+
+/** Has a request handled again after the group's job. Returns whether there is a job. */
+export function waitForJob(
+  context: GroupContext,
+  groupId: string,
+  { input, refuse }: { readonly input: GroupInput; readonly refuse: (refusal: Refusal) => void }
+): boolean {
+  const soft = context.state.shareSoftState.get(groupId)
+  if (soft?.job === undefined) return false
+  if (soft.waiting.length < WAITING_MAX) soft.waiting.push(input)
+  else refuse(refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests wait for group ${groupId}: try again`))
+  return true
+}
+
+export const firstFailure = (outcomes: readonly Refusal[]): Refusal | undefined =>
+  outcomes.find(({ errorCode }) => errorCode !== ErrorCode.NONE)

@@ -1,0 +1,74 @@
+import type { TopicsView } from '../cluster-view.ts'
+import { type Assignment, filterPartitions, NO_PARTITIONS, subtract, union } from '../consumer/assignment.ts'
+import type { NamedStatePartitions, StatePartitions } from './records.ts'
+
+export const NO_STATES: StatePartitions = {
+  initializing: NO_PARTITIONS,
+  initialized: NO_PARTITIONS,
+  deleting: new Set()
+}
+
+/** The ids of all topics in which the group may have a state. */
+export const topicsWithState = ({ initializing, initialized, deleting }: StatePartitions): ReadonlySet<string> =>
+  new Set([...initializing.keys(), ...initialized.keys(), ...deleting])
+
+/** All partitions of those topics that exist. */
+export function partitionsOfTopics(topics: TopicsView, names: Iterable<string>): Assignment {
+  const partitions = new Map<string, readonly number[]>()
+  for (const name of names) {
+    const topic = topics.byName(name)
+    if (topic !== undefined) partitions.set(topic.id, [...Array(topic.partitionCount).keys()])
+  }
+  return partitions
+}
+
+/** The names of those topics that exist. */
+export const namesOf = (topics: TopicsView, topicIds: Iterable<string>): readonly string[] =>
+  [...topicIds].flatMap((topicId) => topics.nameOf(topicId) ?? [])
+
+/** Whether the group has met the topic, and not deleted its states since. */
+export const knowsTopic = ({ initializing, initialized }: StatePartitions, topicId: string): boolean =>
+  initializing.has(topicId) || initialized.has(topicId)
+
+/**
+ * Notes all partitions of the topics that are new to the group. Partitions that a topic gets later are never noted as
+ * initializing, which tells them apart even after a change of the coordinator.
+ */
+export function meetTopics(states: StatePartitions, topics: Assignment): StatePartitions {
+  const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))
+  return {
+    initializing: union(states.initializing, met),
+    initialized: states.initialized,
+    deleting: new Set([...states.deleting].filter((topicId) => !met.has(topicId)))
+  }
+}
+
+export const markInitialized = (states: StatePartitions, partitions: Assignment): StatePartitions => ({
+  initializing: subtract(states.initializing, partitions),
+  initialized: union(states.initialized, partitions),
+  deleting: states.deleting
+})
+
+export const markDeleting = (states: StatePartitions, topicIds: ReadonlySet<string>): StatePartitions => ({
+  ...forgetTopics(states, (topicId) => topicIds.has(topicId)),
+  deleting: new Set([...states.deleting, ...topicIds])
+})
+
+export function forgetTopics(states: StatePartitions, matches: (topicId: string) => boolean): StatePartitions {
+  const without = (topics: Assignment): Assignment => new Map([...topics].filter(([topicId]) => !matches(topicId)))
+  return {
+    initializing: without(states.initializing),
+    initialized: without(states.initialized),
+    deleting: new Set([...states.deleting].filter((topicId) => !matches(topicId)))
+  }
+}
+
+/** The partitions as they are stored. Deleted topics are left out: the share coordinators drop their states themselves. */
+export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
+  const topicNames = new Map<string, string>()
+  for (const topicId of topicsWithState(states)) {
+    const name = topics.nameOf(topicId)
+    if (name !== undefined) topicNames.set(topicId, name)
+  }
+  return { ...forgetTopics(states, (topicId) => !topicNames.has(topicId)), topicNames }
+}

@@ -1,0 +1,104 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type {
+  DescribeShareGroupOffsetsRequestGroup,
+  DescribeShareGroupOffsetsResponsePartition,
+  DescribeShareGroupOffsetsResponseTopic
+} from '@gregor/protocol/messages/describe-share-group-offsets'
+import type { TopicsView } from '../group/cluster-view.ts'
+import { type Assignment, assignmentOf, intersect, namedLists, partitionsIn } from '../group/consumer/assignment.ts'
+import { stateKey } from '../group/share/state-calls.ts'
+import type { ShareStates, StateSummary } from '../share/share-states.ts'
+import { byLeader, type LagPorts } from './lag-meter.ts'
+import type { CommittedPosition } from './positions.ts'
+
+export interface ShareOffsetPorts {
+  readonly topics: TopicsView
+  readonly states: Pick<ShareStates, 'readSummary'>
+  /** Without it, the lag is not known. */
+  readonly lag: LagPorts | undefined
+}
+
+/** Where a share group is in a partition. */
+interface Start extends StateSummary {
+  readonly topic: string
+  readonly partition: number
+}
+
+const UNKNOWN = -1
+
+/** The topics of DescribeShareGroupOffsets (key 90) for one group, which has a state in the partitions `initialized`. */
+export async function describeShareOffsets(
+  ports: ShareOffsetPorts,
+  { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
+  initialized: Assignment
+): Promise<readonly DescribeShareGroupOffsetsResponseTopic[]> {
+  const asked = named?.map((topic) => ({
+    ...topic,
+    topicId: ports.topics.byName(topic.topicName)?.id ?? ZERO_TOPIC_ID
+  }))
+  const topics = asked ?? namedLists(ports.topics, initialized)
+  const starts = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
+  const ends = await readEnds(ports.lag, starts.filter(isCounted))
+  const found = new Map(starts.map((start) => [`${start.topic} ${start.partition}`, describe(start, ends.get(start))]))
+  return topics.map(({ topicName, topicId, partitions }) => ({
+    topicName,
+    topicId,
+    partitions: partitions.map((partition) => found.get(`${topicName} ${partition}`) ?? withoutState(partition))
+  }))
+}
+
+/** The positions from which the lag metrics of a share group are computed. */
+export async function sharePositions(
+  ports: ShareOffsetPorts,
+  groupId: string,
+  initialized: Assignment
+): Promise<readonly CommittedPosition[]> {
+  const starts = (await readStarts(ports, groupId, initialized)).filter(isCounted)
+  return starts.map(({ topic, partition, startOffset: offset, deliveryCompleteCount: doneCount }) => {
+    return { topic, partition, offset, doneCount }
+  })
+}
+
+function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, partitions: Assignment): Promise<Start[]> {
+  return Promise.all(
+    [...partitionsIn(partitions)].flatMap(([topicId, partition]) => {
+      const topic = topics.nameOf(topicId)
+      if (topic === undefined) return []
+      return states.readSummary(stateKey(groupId, topicId, partition)).then((found) => ({ ...found, topic, partition }))
+    })
+  )
+}
+
+const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
+  errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0
+
+/** The high watermarks. A leader that cannot be reached leaves those of its partitions unknown. */
+async function readEnds(
+  lag: LagPorts | undefined,
+  starts: readonly Start[]
+): Promise<ReadonlyMap<Start, number | undefined>> {
+  if (lag === undefined) return new Map()
+  const answers = Array.from(byLeader(lag, starts), async ([leader, own]) => {
+    const ends = await lag.ends(leader, own).catch(() => [])
+    return own.map((start, index) => [start, ends[index]] as const)
+  })
+  return new Map((await Promise.all(answers)).flat())
+}
+
+/** The lag is what lies between the start offset and the end and is not done (KIP-1226). */
+function describe(start: Start, end: number | undefined): DescribeShareGroupOffsetsResponsePartition {
+  const { partition, errorCode, errorMessage, startOffset, leaderEpoch, deliveryCompleteCount } = start
+  if (errorCode !== ErrorCode.NONE) return { ...withoutState(partition), errorCode, errorMessage }
+  const lag = end === undefined ? UNKNOWN : Math.max(0, end - startOffset - deliveryCompleteCount)
+  return { ...withoutState(partition), startOffset, leaderEpoch, lag }
+}
+
+const withoutState = (partitionIndex: number): DescribeShareGroupOffsetsResponsePartition => ({
+  partitionIndex,
+  startOffset: UNKNOWN,
+  leaderEpoch: 0,
+  lag: UNKNOWN,
+  errorCode: ErrorCode.NONE,
+  errorMessage: null
+})

@@ -1,0 +1,100 @@
+import { ErrorCode } from '@gregor/protocol'
+import type {
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponse
+} from '@gregor/protocol/messages/alter-share-group-offsets'
+import type {
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponse
+} from '@gregor/protocol/messages/delete-share-group-offsets'
+import type {
+  DescribeShareGroupOffsetsRequestGroup,
+  DescribeShareGroupOffsetsResponseGroup
+} from '@gregor/protocol/messages/describe-share-group-offsets'
+import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
+import type {
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponse
+} from '@gregor/protocol/messages/share-group-heartbeat'
+import type { ClusterView } from './group/cluster-view.ts'
+import type { Assignment } from './group/consumer/assignment.ts'
+import { heartbeatFailure, refusal, type Refusal, refusalOf } from './group/consumer/responses.ts'
+import type { GroupClient, GroupInput } from './group/inputs.ts'
+import { checkGroupId, checkOffsetsGroupId } from './group/request-checks.ts'
+import { shareDescribeFailure } from './group/share/describe.ts'
+import { offsetsFailure, SUCCESS } from './group/share/offsets-responses.ts'
+import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets.ts'
+import type { ShardRequest } from './runtime/shard.ts'
+
+interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
+  /** Passes a request to the core that has the group, unless `refusal` is an error. */
+  readonly ask: <Response>(
+    groupId: string,
+    refusal: ErrorCode,
+    request: ShardRequest<GroupInput, Response>
+  ) => Promise<Response>
+}
+
+interface ShareRequest<Response> extends Pick<ShardRequest<GroupInput, Response>, 'input'> {
+  readonly failure: (refusal: Refusal) => Response
+}
+
+/** The requests about share groups (KIP-932) to a group coordinator. No method rejects. */
+export class ShareGroupRequests {
+  private readonly options: ShareGroupRequestOptions
+
+  constructor(options: ShareGroupRequestOptions) {
+    this.options = options
+  }
+
+  /** ShareGroupHeartbeat (key 76), v1. Answered when its changes are stored. */
+  heartbeat(request: ShareGroupHeartbeatRequest, client: GroupClient): Promise<ShareGroupHeartbeatResponse> {
+    const { clientId, clientHost } = client
+    return this.ask<ShareGroupHeartbeatResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
+      input: (requestId) => ({ type: 'share-heartbeat', requestId, request, clientId, clientHost }),
+      failure: heartbeatFailure
+    })
+  }
+
+  /** ShareGroupDescribe (key 77), v1, for one group. */
+  describe(groupId: string): Promise<DescribedGroup> {
+    return this.ask(groupId, checkGroupId(groupId), {
+      input: (requestId) => ({ type: 'share-describe', requestId, groupId }),
+      failure: (refused) => shareDescribeFailure(groupId, refused)
+    })
+  }
+
+  /** DescribeShareGroupOffsets (key 90), v0-1, for one group. */
+  async describeOffsets(asked: DescribeShareGroupOffsetsRequestGroup): Promise<DescribeShareGroupOffsetsResponseGroup> {
+    const { groupId } = asked
+    const found = await this.ask<Assignment | Refusal>(groupId, checkGroupId(groupId), {
+      input: (requestId) => ({ type: 'share-partitions', requestId, groupId }),
+      failure: (refused) => refused
+    })
+    if ('errorCode' in found) return { groupId, topics: [], ...found }
+    return { groupId, topics: await describeShareOffsets(this.options, asked, found), ...SUCCESS }
+  }
+
+  /** AlterShareGroupOffsets (key 91), v0. */
+  alterOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlterShareGroupOffsetsResponse> {
+    return this.ask<AlterShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
+      input: (requestId) => ({ type: 'share-alter-offsets', requestId, request }),
+      failure: offsetsFailure
+    })
+  }
+
+  /** DeleteShareGroupOffsets (key 92), v0. */
+  deleteOffsets(request: DeleteShareGroupOffsetsRequest): Promise<DeleteShareGroupOffsetsResponse> {
+    return this.ask<DeleteShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
+      input: (requestId) => ({ type: 'share-delete-offsets', requestId, request }),
+      failure: offsetsFailure
+    })
+  }
+
+  private ask<Response>(groupId: string, check: ErrorCode, request: ShareRequest<Response>): Promise<Response> {
+    const { input, failure } = request
+    const off = this.options.whyNoShareGroups()
+    if (off !== undefined) return Promise.resolve(failure(refusal(ErrorCode.UNSUPPORTED_VERSION, off)))
+    return this.options.ask(groupId, check, { input, failure: (errorCode) => failure(refusalOf(errorCode)) })
+  }
+}

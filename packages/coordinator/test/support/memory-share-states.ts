@@ -1,0 +1,43 @@
+import { ErrorCode } from '@gregor/protocol'
+import type { SharePartitionKey, ShareStates, StateOutcome, StateSummary } from '../../src/share/share-states.ts'
+
+type State = Omit<StateSummary, keyof StateOutcome>
+
+const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
+const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
+const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${groupId} ${topicId} ${partition}`
+
+/** Share coordinators as far as a group coordinator uses them. They answer at once. */
+export class MemoryShareStates implements ShareStates {
+  /** By "group topicId partition". */
+  readonly states = new Map<string, State>()
+  /** The outcome of calls that are to fail. */
+  refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
+
+  async initialize(key: SharePartitionKey, start: Pick<State, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
+    const isFenced = (this.states.get(nameOf(key))?.stateEpoch ?? 0) > start.stateEpoch
+    if (isFenced) return { errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null }
+    const refused = this.refuse(key)
+    const deliveryCompleteCount = start.startOffset < 0 ? -1 : 0
+    if (refused === undefined) this.states.set(nameOf(key), { ...start, leaderEpoch: -1, deliveryCompleteCount })
+    return refused ?? done
+  }
+
+  async readSummary(key: SharePartitionKey): Promise<StateSummary> {
+    return { ...(this.states.get(nameOf(key)) ?? noState), ...(this.refuse(key) ?? done) }
+  }
+
+  async delete(key: SharePartitionKey): Promise<StateOutcome> {
+    const refused = this.refuse(key)
+    if (refused === undefined) this.states.delete(nameOf(key))
+    return refused ?? done
+  }
+
+  read(): never {
+    throw new Error('Only leaders read states')
+  }
+
+  write(): never {
+    throw new Error('Only leaders write states')
+  }
+}
