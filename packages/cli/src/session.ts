@@ -1,4 +1,5 @@
 import type { Clock } from '@gregor/base'
+import type { Address } from './client/address.ts'
 import type { Cluster } from './client/cluster.ts'
 
 /** What a command needs besides its options. */
@@ -38,6 +39,14 @@ export interface Session {
     port: number,
     path: string,
     nodeId: number
+  ) => Promise<{ readonly status: number; readonly text: string }>
+  /**
+   * Calls a route of an admin server that checks rights, with the certificate and the login of `--command-config`. Rejects with a
+   * CommandError when it cannot be reached. Undefined inside a broker, where `httpGet` is in the name of the caller.
+   */
+  readonly httpGetAsUser?: (
+    address: Address,
+    path: string
   ) => Promise<{ readonly status: number; readonly text: string }>
   /** Whether the output is a terminal. */
   readonly terminal: boolean

@@ -43,7 +43,7 @@ export function dialWith({ timeoutMs, tls, sasl }: DialOptions): Dial {
   }
 }
 
-async function openSocket(address: Address, timeoutMs: number): Promise<Socket> {
+export async function openSocket(address: Address, timeoutMs: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address.host, port: address.port, noDelay: true })
     const fail = (cause?: NodeJS.ErrnoException): void => {

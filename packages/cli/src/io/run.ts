@@ -36,8 +36,8 @@ export async function runOnCluster(
     const statusLine = new StatusLine(process.stderr, () => performance.now())
     const { commandConfig, timeout } = options
     const security = commandConfig === undefined ? {} : await securityOf(commandConfig)
-    const dial = dialWith({ timeoutMs: timeout * 1000, ...security })
-    const cluster = new Cluster({ bootstrap: parseBootstrap(options.bootstrap), dial })
+    const dialing = { timeoutMs: timeout * 1000, ...security }
+    const cluster = new Cluster({ bootstrap: parseBootstrap(options.bootstrap), dial: dialWith(dialing) })
     let input: typeof process.stdin | undefined
     try {
       return await command({
@@ -55,6 +55,8 @@ export async function runOnCluster(
         status: (line) => statusLine.show(line),
         httpDate,
         httpGet,
+        httpGetAsUser: async (address, path) =>
+          (await import('./http-as-user.ts')).httpGetAsUser(dialing, address, path),
         lines: (bytesMax) => linesOf((input = process.stdin), bytesMax),
         secret: (prompt) => readSecret(prompt, stopping),
         terminal: process.stdout.isTTY
@@ -117,6 +119,9 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
  */
 const repeatedSignalMs = 1000
 
+/** What has to be done when a second signal ends the process at once. */
+export const lastTasks = new Set<() => void>()
+
 /**
  * Aborts at the first SIGINT or SIGTERM, and when the output is closed (`gregor consume … | head`). The next signal ends the
  * process at once.
@@ -129,6 +134,7 @@ function stopSignal(): AbortSignal {
       askedMs ??= performance.now()
       stop.abort()
       if (performance.now() - askedMs <= repeatedSignalMs) return
+      for (const task of lastTasks) task()
       process.removeAllListeners(signal)
       process.kill(process.pid, signal)
     })

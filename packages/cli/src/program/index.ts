@@ -8,6 +8,7 @@ import { addConsume } from './consume.ts'
 import { addGroups } from './groups.ts'
 import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
+import { addQueue } from './queue.ts'
 import { addQuorum } from './quorum.ts'
 import { addTopics } from './topics.ts'
 import { addUsers } from './users.ts'
@@ -28,6 +29,7 @@ export function addOperatorCommands(program: Command): void {
   addQuorum(program)
   addProduce(program)
   addConsume(program)
+  addQueue(program)
   addWhy(program)
   addDoctor(program)
   addLog(program)

@@ -4,8 +4,24 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, collectHeader, onCluster, unescaped, wholeNumber } from './shared.ts'
 
 export function addProduce(program: Command): void {
-  clusterCommand(program, 'produce', 'write each line of standard input to a topic as a record')
-    .argument('<topic>')
+  const command = clusterCommand(program, 'produce', 'write each line of standard input to a topic as a record')
+  withRecordOptions(command.argument('<topic>'))
+    .addOption(
+      new Option('-a, --acks <acks>', 'replicas that must acknowledge a record')
+        .choices(['all', '1', '0'])
+        .default('all')
+    )
+    .addOption(compressionOption())
+    .action((topic: string, options: ClusterOptions & ProduceOptions) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/produce/produce.ts')).produce(session, topic, options)
+      )
+    )
+}
+
+/** How lines become records. */
+export function withRecordOptions(command: Command): Command {
+  return command
     .option(
       '-k, --key-separator <text>',
       'text between key and value (\\t = tab); by default a line is a value',
@@ -23,19 +39,9 @@ export function addProduce(program: Command): void {
         .choices(['text', 'json'])
         .default('text')
     )
-    .addOption(
-      new Option('-a, --acks <acks>', 'replicas that must acknowledge a record')
-        .choices(['all', '1', '0'])
-        .default('all')
-    )
-    .addOption(
-      new Option('-z, --compression <codec>', 'compression of batches')
-        .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
-        .default('none')
-    )
-    .action((topic: string, options: ClusterOptions & ProduceOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/produce/produce.ts')).produce(session, topic, options)
-      )
-    )
 }
+
+export const compressionOption = (): Option =>
+  new Option('-z, --compression <codec>', 'compression of batches')
+    .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
+    .default('none')

@@ -5,6 +5,7 @@ import { routes as consoleRoutes } from './console-routes.ts'
 import { pageRoutes } from './page-routes.ts'
 import { routes as registryRoutes } from './registry-routes.ts'
 import { routes as restRoutes } from './rest-routes.ts'
+import { routes as shareRoutes } from './share-routes.ts'
 import type { Wiring } from './wiring.ts'
 
 /** A part of the reference page. */
@@ -25,7 +26,7 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
     {
       title: 'Records, topics and groups',
       introduction: 'The [guide to HTTP](../http.md) has examples.',
-      routes: restRoutes(wiring)
+      routes: [...restRoutes(wiring), ...shareRoutes(wiring)]
     },
     {
       title: 'Schema registry',

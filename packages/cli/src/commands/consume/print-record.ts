@@ -57,11 +57,14 @@ export function recordJson({ topic, partition }: TopicPartition, record: KafkaRe
     timestamp,
     key: jsonOf(key),
     value: jsonOf(value),
-    headers: headers.map((header) => ({ key: header.key, value: jsonOf(header.value) }))
+    headers: headersJson(headers)
   }
 }
 
-function jsonOf(bytes: Buffer | null): string | { readonly base64: string } | null {
+export const headersJson = (headers: KafkaRecord['headers']): object[] =>
+  headers.map(({ key, value }) => ({ key, value: jsonOf(value) }))
+
+export function jsonOf(bytes: Buffer | null): string | { readonly base64: string } | null {
   if (bytes === null) return null
   return isUtf8(bytes) ? bytes.toString('utf8') : { base64: bytes.toString('base64') }
 }

@@ -17,6 +17,7 @@ import { checkAgreement, checkClocks, checkDisks, checkReach, checkReadiness } f
 import { checkCertificates } from './check-certificates.ts'
 import { checkMoves } from './check-moves.ts'
 import { checkPartitions, type ExaminedPartition } from './check-partitions.ts'
+import { examineQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
 import { checkSecurity } from './check-security.ts'
 import type { Check } from './finding.ts'
@@ -35,6 +36,7 @@ export async function examine(session: Session): Promise<Report> {
     await examineMoves(session, brokers),
     checkDisks(facts),
     checkReadiness(facts),
+    ...(await examineQueues(session)),
     ...checkCertificates(facts),
     ...checkSecurity(facts)
   ]

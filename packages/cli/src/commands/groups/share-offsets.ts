@@ -5,6 +5,7 @@ import { answerText, checked } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
 import { byPlace, byTopic, partitionText, type TopicPartition } from '../../client/partitions.ts'
 import { CommandError } from '../../faults.ts'
+import type { Session } from '../../session.ts'
 import type { CommittedOffset } from './committed.ts'
 
 /** Where a share group stands in a partition, as its share coordinator has saved it. */
@@ -82,4 +83,13 @@ export async function alterShareOffsets(
       ? 'the group has members: stop its workers first'
       : answerText(errorCode, errorMessage)
   throw new CommandError(`cannot set the start offsets of group ${group}: ${why}`, { errorCode })
+}
+
+/** The same at whichever broker coordinates the group. */
+export async function setStartOffsets(
+  { cluster, pause }: Pick<Session, 'cluster' | 'pause'>,
+  group: string,
+  offsets: readonly CommittedOffset[]
+): Promise<void> {
+  await alterShareOffsets(await cluster.coordinator(group, pause), group, offsets)
 }

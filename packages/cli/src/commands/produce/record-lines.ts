@@ -4,8 +4,12 @@ import { membersOf } from './json-members.ts'
 
 export interface LineForm {
   readonly keySeparator?: string
+  /** For records whose line has no key. */
+  readonly key?: string
   readonly nullValue?: boolean
   readonly header?: readonly (readonly [string, string])[]
+  /** More headers, which depend on when a line is read. */
+  readonly headersAt?: (nowMs: number) => readonly (readonly [string, string])[]
   readonly lines: 'text' | 'json'
 }
 
@@ -18,7 +22,8 @@ export interface LineRecord extends NewRecord {
 export class LineParser {
   readonly #form: LineForm
   readonly #separator: Buffer | undefined
-  readonly #headers: readonly { readonly key: string; readonly value: Buffer }[]
+  readonly #key: Buffer | null
+  #headers: readonly { readonly key: string; readonly value: Buffer }[] = []
   #line = 0
   /** An empty line that is not a record; it is accepted at the end of a file. */
   #blankLine: number | undefined
@@ -26,10 +31,15 @@ export class LineParser {
   constructor(form: LineForm) {
     this.#form = form
     this.#separator = form.keySeparator === undefined ? undefined : Buffer.from(form.keySeparator)
-    this.#headers = (form.header ?? []).map(([key, value]) => ({ key, value: Buffer.from(value) }))
+    this.#key = form.key === undefined ? null : Buffer.from(form.key)
   }
 
   recordsOf(lines: readonly Buffer[], nowMs: number): LineRecord[] {
+    const { header = [], headersAt } = this.#form
+    this.#headers = [...header, ...(headersAt?.(nowMs) ?? [])].map(([key, value]) => ({
+      key,
+      value: Buffer.from(value)
+    }))
     const records: LineRecord[] = []
     for (const line of lines) {
       this.#line++
@@ -53,7 +63,7 @@ export class LineParser {
     const separator = this.#separator
     const cut = separator === undefined ? -1 : line.indexOf(separator)
     if (separator !== undefined && cut < 0) throw this.#withoutSeparator(this.#line)
-    const key = separator === undefined ? null : line.subarray(0, cut)
+    const key = separator === undefined ? this.#key : line.subarray(0, cut)
     const bytes = separator === undefined ? line : line.subarray(cut + separator.length)
     const value = this.#form.nullValue === true && bytes.length === 0 ? null : bytes
     return { key, value, headers: this.#headers, timestamp: nowMs, partition: undefined }
@@ -74,7 +84,7 @@ export class LineParser {
     if (own === undefined) throw wrong('headers', 'an object, or a list of {"key", "value"}')
     const asWritten = isText(key) && isText(value) ? undefined : membersOf(text)
     return {
-      key: bytesOf(key, asWritten?.get('key')),
+      key: bytesOf(key, asWritten?.get('key')) ?? this.#key,
       value: bytesOf(value, asWritten?.get('value')),
       headers: [...this.#headers, ...own],
       timestamp: timestamp ?? nowMs,

@@ -86,7 +86,7 @@ function withGrowth(
 }
 
 /** The partition follows the last dash, because topic names may contain dashes. */
-function parseName(name: string): { readonly topic: string; readonly partition: number } {
+export function parseName(name: string): { readonly topic: string; readonly partition: number } {
   const match = /^(.+)-(\d{1,9})$/.exec(name)
   if (match === null) throw usageError(`${name}: expected topic and partition, as in orders-0`)
   return { topic: match[1]!, partition: Number(match[2]) }

@@ -1,0 +1,78 @@
+import type { KafkaRecord } from '@gregor/protocol'
+import type { FetchPosition } from '../../client/fetch.ts'
+import type { TopicPartition } from '../../client/partitions.ts'
+
+/** What a broker writes when a group gives a record up (KIP-1191). */
+export interface DeadLetter {
+  /** Where the letter itself is. */
+  readonly place: FetchPosition
+  readonly diedMs: number
+  readonly group: string
+  /** Where the record is, or was. */
+  readonly source: FetchPosition
+  readonly tries: number | null
+  readonly reason: string
+  /** Undefined = the group makes no copies, or the record was too large. */
+  readonly copy: Job | undefined
+}
+
+export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
+
+const prefix = '__dlq.errors.'
+
+/** The last header of that name, as text. */
+export const headerText = ({ headers }: Job, name: string): string | undefined =>
+  headers.findLast(({ key }) => key === name)?.value?.toString()
+
+/** Undefined for a record that is no dead letter: anybody may write to the topic. */
+export function letterOf({ topic, partition }: TopicPartition, record: KafkaRecord): DeadLetter | undefined {
+  const text = (name: string): string | undefined => headerText(record, prefix + name)
+  const number = (name: string): number | undefined =>
+    /^\d{1,16}$/.test(text(name) ?? '') ? Number(text(name)) : undefined
+  const [group, from, fromPartition, offset] = [text('group'), text('topic'), number('partition'), number('offset')]
+  if (group === undefined || from === undefined || fromPartition === undefined || offset === undefined) return undefined
+  const { key, value } = record
+  const headers = record.headers.filter((header) => !header.key.startsWith(prefix))
+  return {
+    place: { topic, partition, offset: record.offset },
+    diedMs: record.timestamp,
+    group,
+    source: { topic: from, partition: fromPartition, offset },
+    tries: number('delivery.count') ?? null,
+    reason: text('message') ?? '',
+    copy: key === null && value === null && headers.length === 0 ? undefined : { key, value, headers }
+  }
+}
+
+/** The record of a dead letter, and where it was found. */
+export interface FoundJob extends Job {
+  readonly from: 'source' | 'copy'
+}
+
+/** The record at the source is complete, but it may be another one if its topic was deleted and made again. */
+export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
+  const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
+  if (
+    source !== undefined &&
+    (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value)))
+  )
+    return { key: source.key, value: source.value, headers: source.headers, from: 'source' }
+  return copy && { ...copy, from: 'copy' }
+}
+
+/** The job as it is sent again: it counts the redrives, and loses the times that would hold it back or kill it at once. */
+export function redriven(job: Job, nowMs: number): Job {
+  const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
+  const dropped = ['redriven', 'deliver-at', ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
+  const kept = job.headers.filter(({ key }) => !dropped.includes(key))
+  return {
+    key: job.key,
+    value: job.value,
+    headers: [...kept, { key: 'redriven', value: Buffer.from(String(before + 1)) }]
+  }
+}
+
+export function hasExpired(job: Job, nowMs: number): boolean {
+  const text = headerText(job, 'expires-at') ?? ''
+  return (/^\d+$/.test(text) ? Number(text) : Date.parse(text)) <= nowMs
+}

@@ -1,0 +1,73 @@
+import { ErrorCode } from '@gregor/protocol'
+import type { Cluster } from '../../client/cluster.ts'
+import type { TopicPartition } from '../../client/partitions.ts'
+import { CommandError, usageError } from '../../faults.ts'
+import { type ConfigEntry, configsOf, type Resource, resourceText } from '../configs/resources.ts'
+
+/** A queue is a share group with the topics that it reads. */
+export interface Queue {
+  readonly group: string
+  readonly topics: readonly string[]
+}
+
+export function queueOf(topics: readonly string[], group: string | undefined): Queue {
+  if (group === '') throw usageError('--group needs a name')
+  if (group === undefined && topics.length > 1) throw usageError('a queue of several topics needs a name: add --group')
+  return { group: group ?? topics[0]!, topics }
+}
+
+/** The partitions of a topic, in order. Undefined when it does not exist. */
+export async function findPartitions(cluster: Cluster, topic: string): Promise<TopicPartition[] | undefined> {
+  try {
+    const { partitions } = await cluster.topic(topic)
+    return partitions.map((_, partition) => ({ topic, partition }))
+  } catch (error) {
+    if (error instanceof CommandError && error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined
+    throw error
+  }
+}
+
+export async function partitionsOfQueue(cluster: Cluster, topic: string): Promise<TopicPartition[]> {
+  const partitions = await findPartitions(cluster, topic)
+  if (partitions !== undefined) return partitions
+  throw new CommandError(`topic ${topic} does not exist; \`gregor queue setup ${topic}\` creates it as a queue`, {
+    errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  })
+}
+
+/** Configs by their keys. */
+export type Settings = ReadonlyMap<string, ConfigEntry>
+
+export async function settingsOf(cluster: Cluster, resource: Resource): Promise<Settings> {
+  const entries = (await configsOf(cluster, [resource])).get(resourceText(resource)) ?? []
+  return new Map(entries.map((entry) => [entry.name, entry]))
+}
+
+/** Undefined when the user lacks the right for what was asked. */
+export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await asked
+  } catch (error) {
+    if (error instanceof CommandError && refusals.has(error.errorCode)) return undefined
+    throw error
+  }
+}
+
+const refusals: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+])
+
+export const offsetResetKey = 'share.auto.offset.reset'
+export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
+/** The config by which a topic agrees to take dead letters. */
+export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'
+
+/** Undefined = the group drops what it gives up. */
+export const deadLetterTopicIn = (settings: Settings): string | undefined =>
+  settings.get(deadLetterTopicKey)?.value || undefined
+
+/** `jobs-0@17`. */
+export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
+  `${topic}-${partition}@${offset}`

@@ -1,0 +1,57 @@
+import { patiently } from '../../client/patiently.ts'
+import { ShareConsumer } from '../../client/share/share-consumer.ts'
+import { CommandError } from '../../faults.ts'
+import { count } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
+import type { Session } from '../../session.ts'
+import { shareOffsets } from '../groups/share-offsets.ts'
+import { beginAtEarliest } from './begin.ts'
+import type { Program } from './program.ts'
+import { partitionsOfQueue, type Queue, queueOf } from './queue.ts'
+import { type Tally, Worker, type WorkerOptions } from './worker.ts'
+
+export interface WorkOptions extends WorkerOptions {
+  readonly group?: string
+  readonly json?: boolean
+}
+
+/** `gregor queue work TOPIC -- COMMAND`. Jobs that fail do not make it fail. Standard output belongs to the command. */
+export async function work(
+  session: Session,
+  { topics, program }: { readonly topics: readonly string[]; readonly program: Program },
+  options: WorkOptions
+): Promise<Report | void> {
+  const queue = queueOf(topics, options.group)
+  for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
+  await patiently(session, () => beginAtEarliest(session, queue))
+  const consumer = new ShareConsumer(session, queue)
+  const parts = { group: queue.group, consumer, program, isEmpty: () => isEmpty(session, queue) }
+  const worker = new Worker(session, parts, options)
+  try {
+    await consumer.join()
+    if (options.quiet !== true) session.remark(`working on ${topics.join(', ')} in group ${queue.group}; Ctrl-C stops`)
+    await worker.run()
+  } finally {
+    await consumer.close()
+  }
+  const text = tallyText(worker.tally)
+  if (options.json === true) return { json: { ...queue, ...worker.tally }, text }
+  if (options.quiet !== true) session.remark(text)
+}
+
+/** Whether all records of the topics are done, by any worker. False while that is unknown. */
+async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): Promise<boolean> {
+  try {
+    const offsets = await shareOffsets(await cluster.coordinator(group, pause), group)
+    const own = offsets.filter(({ topic }) => topics.includes(topic))
+    return own.length > 0 && own.every(({ lag }) => lag === 0)
+  } catch (error) {
+    if (error instanceof CommandError) return false
+    throw error
+  }
+}
+
+function tallyText({ accepted, released, rejected, unconfirmed }: Tally): string {
+  const tries = count(accepted + released + rejected + unconfirmed, 'try', 'tries')
+  return `${tries}: ${accepted} accepted, ${released} released, ${rejected} rejected${unconfirmed > 0 ? `, ${unconfirmed} not confirmed` : ''}`
+}
