@@ -20,6 +20,13 @@ export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
 const prefix = '__dlq.errors.'
 
+/** Short forms of the messages of brokers. */
+const reasons = new Map<string | undefined, string>([
+  ['Offset rejected by client.', 'rejected'],
+  ['Offset delivery count exceeded the threshold.', 'no tries left'],
+  ['Offset expired before it was delivered.', 'expired']
+])
+
 /** The last header of that name, as text. */
 export const headerText = ({ headers }: Job, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
@@ -39,7 +46,7 @@ export function letterOf({ topic, partition }: TopicPartition, record: KafkaReco
     group,
     source: { topic: from, partition: fromPartition, offset },
     tries: number('delivery.count') ?? null,
-    reason: text('message') ?? '',
+    reason: reasons.get(text('message')) ?? text('message') ?? '',
     copy: key === null && value === null && headers.length === 0 ? undefined : { key, value, headers }
   }
 }

@@ -21,9 +21,8 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     case 'not-written':
       return { status: 'it is not there yet', details: [`The group can read up to offset ${report.endOffset - 1}.`] }
     case 'unread':
-      return { status: 'it waits for its turn', details: ['The workers have not come to it yet.'] }
     case 'available':
-      return { status: 'it is ready', details: [`A worker that asks for more gets it, as ${nextTry}.`] }
+      return turnSentences(report, nextTry)
     case 'saving':
       return { status: 'a try has just ended', details: ['The result is being saved.'] }
     case 'acquired': {
@@ -66,6 +65,16 @@ export function recordSentences(report: LeaderReport): RecordSentences {
         ]
       }
   }
+}
+
+function turnSentences({ record, readyOffset, startOffset, stall }: LeaderReport, nextTry: string): RecordSentences {
+  if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
+  const status = 'it waits for a worker'
+  if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
+  if (record.offset > readyOffset) return { status, details: [`The workers have come to offset ${readyOffset}.`] }
+  // Its headers and its key count only from when the leader reads it.
+  const next = record.state === 'unread' ? 'is the next that the leader looks at' : 'goes to the next worker that asks'
+  return { status, details: [`It ${next}, for ${nextTry}.`] }
 }
 
 const endText = ({ deadLetterTopic }: LeaderReport): string =>

@@ -54,7 +54,7 @@ function queueLines(facts: QueueFacts, reportAt: ReadonlyMap<string, LeaderRepor
   const oldest = partitions
     .toSorted((a, b) => (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0))
     .flatMap((at) => reportAt.get(partitionText(at)) ?? [])
-    .filter(({ startOffset, endOffset }) => startOffset < endOffset)
+    .filter(({ startOffset, endOffset }) => startOffset >= 0 && startOffset < endOffset)
   const skips = offsetReset === 'latest' && totalLag(partitions) === 0
   return [
     head,

@@ -99,7 +99,7 @@ function deathSentences({ letter, wasRedriven }: NonNullable<RecordFacts['death'
   return {
     status: 'it is a dead letter',
     details: [
-      `The group gave it up at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}`,
+      `The group gave it up at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
       wasRedriven ? 'It was sent again, as a new record.' : `\`gregor queue redrive ${letter.group}\` sends it again.`
     ]
   }

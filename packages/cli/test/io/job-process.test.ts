@@ -1,0 +1,47 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from '@jest/globals'
+import { openProgram } from '../../src/io/job-process.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'gregor-job-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const open = (...words: string[]) => openProgram(words, { keepsOutputFree: false })
+const job = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
+const shell = async (line: string, input = {}) => (await open('sh', '-c', line)).run({ ...job, ...input })
+
+test('a command gets the value byte for byte, and its variables', async () => {
+  const value = Buffer.from([0, 10, 255])
+  const variables = { OUT: join(folder, 'value') }
+  expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0 })
+  expect(readFileSync(variables.OUT)).toEqual(value)
+})
+
+test('a command need not read its input', async () => {
+  expect(await shell('exit 65', { value: Buffer.alloc(1 << 20) })).toEqual({ kind: 'exit', status: 65 })
+})
+
+test('a signal and the time limit are told apart', async () => {
+  expect(await shell('kill -KILL $$')).toEqual({ kind: 'signal', signal: 'SIGKILL' })
+  expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({ kind: 'time-limit' })
+})
+
+test('what cannot be started is refused before any job', async () => {
+  const script = join(folder, 'script')
+  await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
+  await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")
+  await expect(open(folder)).rejects.toThrow('there is no program')
+  writeFileSync(script, '#!/bin/sh\n')
+  await expect(open(script)).rejects.toThrow('chmod +x')
+  writeFileSync(`${script}.dos`, '#!/bin/sh\r\n', { mode: 0o755 })
+  await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`names "/bin/sh\r"`)
+})
+
+test('a program that has vanished is not a job that has failed', async () => {
+  const script = join(folder, 'vanishing')
+  writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
+  const program = await open(script)
+  rmSync(script)
+  expect(await program.run(job)).toMatchObject({ kind: 'not-started' })
+})
