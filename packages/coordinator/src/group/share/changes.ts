@@ -1,6 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import { groupAppendError } from '../answers.ts'
 import type { GroupCompletion, GroupContext } from '../context.ts'
+import { dissolveClassicGroup } from '../migration/dissolve.ts'
 import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
@@ -53,6 +54,8 @@ function onRefused(context: GroupContext, groupId: string, errorCode: number): v
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return
   context.emit({ type: 'change-refused', group: groupId, errorCode: groupAppendError(errorCode) })
+  // A classic group may have taken the id while the deletion of this one was not committed.
+  dissolveClassicGroup(context, groupId)
   watchShareMembers(context, group)
   planUpkeep(context, groupId, REFUSAL_PAUSE_MS)
 }

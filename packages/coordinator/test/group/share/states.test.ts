@@ -1,0 +1,158 @@
+import { describe, expect, test } from '@jest/globals'
+import { ErrorCode } from '@gregor/protocol'
+import { ShareStory, unavailable } from '../../support/share-story.ts'
+
+describe('the state of a partition', () => {
+  test('is noted, made and noted again before the partition is assigned', () => {
+    const story = ShareStory.with({ t: 2 })
+    story.holdAppends()
+    const joined = story.askToEnter('a')
+    expect(story.states).toEqual({ initializing: ['t-0', 't-1'], initialized: [], deleting: [] })
+    expect(story.calls).toEqual([])
+    story.commit()
+    expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
+    expect(story.stateEpoch).toBe(story.describeShare().groupEpoch)
+    story.finishTask()
+    expect(story.states).toEqual({ initializing: [], initialized: ['t-0', 't-1'], deleting: [] })
+    expect(joined.response).toBeUndefined()
+    story.commit()
+    expect(story.told(joined.response)).toEqual(['t-0', 't-1'])
+  })
+
+  test('kafka#19781: is made once when two members join at once', () => {
+    const story = ShareStory.with({ t: 2 })
+    const answers = [story.askToEnter('a'), story.askToEnter('b')]
+    expect(story.tasks).toHaveLength(1)
+    story.finishTask()
+    expect(answers.map(({ response }) => story.told(response))).toEqual([['t-0'], ['t-1']])
+    expect(story.tasks).toEqual([])
+  })
+
+  test('kafka#19781: is made again after a time-out, with an epoch that fences the slow attempt', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.askToEnter('a')
+    const { stateEpoch } = story
+    story.advance(29_999)
+    expect(story.tasks).toHaveLength(1)
+    story.advance(1000)
+    story.finishTask()
+    expect(story.states.initialized).toEqual([])
+    expect(story.stateEpoch).toBeGreaterThan(stateEpoch)
+    story.finishTask()
+    expect(story.states.initialized).toEqual(['t-0'])
+  })
+
+  test('holds an answer back for two seconds at most, and the member is to come back soon', () => {
+    const story = ShareStory.with({ t: 1 })
+    const joined = story.askToEnter('a')
+    story.advance(2000)
+    expect(joined.response).toMatchObject({ heartbeatIntervalMs: 500, assignment: { topicPartitions: [] } })
+    story.finishTask()
+    const response = story.beat('a', { memberEpoch: joined.response!.memberEpoch })
+    expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
+  })
+
+  test('that cannot be made holds up no other, is tried again ever more slowly, and the reason is told once', () => {
+    const story = ShareStory.with({ t: 2 })
+    const joined = story.askToEnter('a')
+    story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
+    expect(joined.response).toMatchObject({ errorCode: 0, errorMessage: 'too few brokers' })
+    expect(story.told(joined.response)).toEqual(['t-0'])
+    for (const pauseMs of [250, 500, 1000, 2000, 4000, 8000, 10_000, 10_000]) {
+      story.advance(pauseMs - 1)
+      expect(story.calls).toEqual([])
+      story.advance(1)
+      expect(story.calls).toEqual(['t-1 at -1'])
+      story.finishTask(() => unavailable)
+    }
+    const told = story.history().events.filter(({ what }) => what === 'refused')
+    expect(told.map(({ detail }) => detail)).toEqual([expect.stringContaining('too few brokers')])
+  })
+
+  test('that an earlier group of this name has left behind is replaced', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.askToEnter('a')
+    story.finishTask(() => ({ errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null, stateEpoch: 900 }))
+    story.advance(250)
+    expect(story.stateEpoch).toBeGreaterThan(900)
+  })
+
+  test('is made by the next coordinator, which ignores what the last one was told', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.askToEnter('a')
+    const next = story.successor()
+    expect(next.calls).toEqual(['t-0 at -1'])
+    expect(next.stateEpoch).toBeGreaterThan(story.stateEpoch)
+    next.tasks.unshift(story.tasks[0]!)
+    next.finishTask()
+    expect(next.states.initialized).toEqual([])
+    expect(next.told(next.enter('a'))).toEqual(['t-0'])
+  })
+
+  test('is not made while share groups are off', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.enter('a')
+    story.whyNoShareGroups = 'off'
+    const written = story.log.length
+    story.createTopic('t', 2)
+    expect([story.tasks, story.recordsSince(written)]).toEqual([[], []])
+    story.whyNoShareGroups = undefined
+    story.beat('a')
+    expect(story.assignments()).toEqual({ a: ['t-0', 't-1'] })
+  })
+})
+
+describe('topics', () => {
+  test('one that is created later is assigned', () => {
+    const story = ShareStory.with({})
+    expect(story.enter('a')).toMatchObject({ memberEpoch: 2, assignment: { topicPartitions: [] } })
+    story.createTopic('t', 1)
+    story.finishTask()
+    expect(story.told(story.beat('a'))).toEqual(['t-0'])
+  })
+
+  test('added partitions begin at offset 0, also under the next coordinator', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.enter('a')
+    story.createTopic('t', 3)
+    for (const coordinator of [story, story.successor()]) {
+      expect(coordinator.calls).toEqual(['t-1 at 0', 't-2 at 0'])
+      coordinator.finishTask()
+      expect(coordinator.assignments()).toEqual({ a: ['t-0', 't-1', 't-2'] })
+    }
+  })
+
+  test('partitions that were added while the group was empty begin at offset 0', () => {
+    const story = ShareStory.with({ t: 1 })
+    story.enter('a')
+    story.exit('a')
+    story.createTopic('t', 2)
+    story.askToEnter('a')
+    expect(story.calls).toEqual(['t-1 at 0'])
+  })
+
+  test('a deleted one is forgotten, and a new one of its name begins by the config', () => {
+    const story = ShareStory.with({ t: 2, u: 1 })
+    story.enter('a', ['t', 'u'])
+    story.deleteTopic('t')
+    expect(story.states.initialized).toEqual(['u-0'])
+    expect(story.told(story.beat('a'))).toEqual(['u-0'])
+    story.createTopic('t', 1)
+    expect(story.calls).toEqual(['t-0 at -1'])
+  })
+
+  test('one that was deleted while there was no coordinator is forgotten', () => {
+    const story = ShareStory.with({ t: 2 })
+    story.enter('a')
+    story.topics.delete('t')
+    expect(story.successor().states.initialized).toEqual([])
+  })
+
+  test('one that is deleted while its states are made is not assigned', () => {
+    const story = ShareStory.with({ t: 2 })
+    const joined = story.askToEnter('a')
+    story.deleteTopic('t')
+    expect(story.told(story.served(joined))).toEqual([])
+    expect(story.states).toEqual({ initializing: [], initialized: [], deleting: [] })
+  })
+})
