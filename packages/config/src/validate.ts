@@ -37,7 +37,7 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
 
 /** Checks the explicitly set configs of a group, within the bounds that the broker sets. */
 export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
-  const checked = checkAll(configs, known(allGroupKeys), 'group')
+  const checked = checkAll(configs, { ...known(allGroupKeys), nearest: nearestGroupKey }, 'group')
   if (!checked.ok) return checked
   for (const { name, least, most } of limitedGroupKeys) {
     const value = checked.value.values.get(name)
@@ -46,6 +46,15 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
     if (Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
   }
   return checked
+}
+
+/** People try the names of the broker's keys and limits for a group, those of early versions of Kafka, and those of consumers. */
+function nearestGroupKey(name: string): string | undefined {
+  const bare = name
+    .replace(/^group\./, '')
+    .replace(/^(\w+)\.(?:min|max)\./, '$1.')
+    .replace('.attempt.', '.count.')
+  return [bare, `share.${bare}`].find((meant) => allGroupKeys.has(meant)) ?? nearestName(name, allGroupKeys.keys())
 }
 
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>

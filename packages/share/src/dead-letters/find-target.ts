@@ -25,7 +25,7 @@ export async function findTarget(
 ): Promise<Result<TopicImage, Obstacle>> {
   const prefix = settings()['errors.deadletterqueue.topic.name.prefix']
   if (!name.startsWith(prefix)) {
-    return lasting(`${name} does not begin with ${prefix}. Change errors.deadletterqueue.topic.name of the group`)
+    return lasting(`${name} does not begin with "${prefix}". Change errors.deadletterqueue.topic.name of the group`)
   }
   if (metadata.image.topicByName(name) === undefined) {
     if (!settings()['errors.deadletterqueue.auto.create.topics.enable']) {

@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals'
+import { checkGroupConfigs, defaultBrokerConfig, resolveShareGroupConfig } from '../src/index.ts'
+
+const problemOf = (name: string, value: string | number, broker = defaultBrokerConfig): string | undefined => {
+  const checked = checkGroupConfigs(new Map([[name, String(value)]]), broker)
+  return checked.ok ? undefined : checked.error.message
+}
+
+test.each([
+  ['record.lock.duration.ms', 20_000, 40_000],
+  ['delivery.count.limit', 4, 6],
+  ['partition.max.record.locks', 1000, 3000]
+] as const)(
+  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: they limit %s, also where it was set before',
+  (name, least, most) => {
+    const key = `share.${name}` as const
+    const broker = { ...defaultBrokerConfig, [`group.share.min.${name}`]: least, [`group.share.max.${name}`]: most }
+    expect([least - 1, least, most, most + 1].map((value) => problemOf(key, value, broker))).toEqual([
+      `${key} must not be below group.share.min.${name} (${least})`,
+      undefined,
+      undefined,
+      `${key} must not be above group.share.max.${name} (${most})`
+    ])
+    const inForce = (value: number): number => resolveShareGroupConfig(new Map([[key, String(value)]]), broker)[key]
+    expect([inForce(least - 1), inForce(most + 1)]).toEqual([least, most])
+  }
+)
+
+test.each([
+  'none',
+  'EARLIEST',
+  'by_duration:',
+  'by_duration:P',
+  'by_duration:PT',
+  'by_duration:-PT1H',
+  'by_duration:1h',
+  'by_duration:P1Y'
+])('a share group cannot begin at %s', (reset) => {
+  expect(problemOf('share.auto.offset.reset', reset)).toContain('earliest, latest, or by_duration:')
+})
+
+test.each([
+  ['group.share.delivery.count.limit', 'share.delivery.count.limit'],
+  ['group.share.record.lock.duration.ms', 'share.record.lock.duration.ms'],
+  ['share.max.record.lock.duration.ms', 'share.record.lock.duration.ms'],
+  ['group.share.delivery.attempt.limit', 'share.delivery.count.limit'],
+  ['auto.offset.reset', 'share.auto.offset.reset'],
+  ['isolation.level', 'share.isolation.level']
+])('spring-kafka#4195: who sets %s for a group is told the right key', (name, right) => {
+  expect(problemOf(name, 5)).toContain(`did you mean ${right}?`)
+})

@@ -1,0 +1,168 @@
+import { expect, test } from '@jest/globals'
+import { CompressionCodec, ErrorCode, type KafkaRecord } from '@gregor/protocol'
+import { Leader, type LeaderOptions } from './support/leader.ts'
+
+const named = { 'errors.deadletterqueue.topic.name': 'dlq.jobs' }
+const copying = { 'errors.deadletterqueue.copy.record.enable': true }
+const enabled = { 'errors.deadletterqueue.group.enable': true }
+
+function withDeadLetters(options: LeaderOptions = {}, topicConfigs = {}): Leader {
+  const leader = new Leader({ ...options, configs: { ...named, ...options.configs } })
+  leader.addTopic('dlq.jobs', { ...enabled, ...topicConfigs }, 2)
+  return leader
+}
+
+async function rejectAll(leader: Leader): Promise<void> {
+  const worker = leader.worker('rejecting')
+  await worker.settle('reject', await worker.take({ maxRecords: 2000, batchSize: 2000 }))
+  await leader.pass()
+}
+
+const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, value }) => `${key}=${value?.toString()}`)
+const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
+  letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
+
+test('errors.deadletterqueue.topic.name: what is rejected, tried too often or expired goes there, and says why', async () => {
+  const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
+  leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
+  const worker = leader.worker()
+  await worker.take()
+  await worker.settle('reject', '0')
+  await worker.settle('gap', '3')
+  await worker.settle('release', '1')
+  await worker.settle('release', await worker.take())
+  await leader.pass()
+  expect(
+    leader.letters.map((letter) => ['offset', 'delivery.count', 'message'].map((name) => fieldOf(letter, name)))
+  ).toEqual([
+    ['2', '0', 'Offset expired before it was delivered.'],
+    ['0', '1', 'Offset rejected by client.'],
+    ['1', '2', 'Offset delivery count exceeded the threshold.']
+  ])
+  expect(leader.letters[1]).toMatchObject({ key: null, value: null, timestamp: leader.time.nowMs })
+  expect(leader.states.of(leader.key).startOffset).toBe(4)
+  expect(leader.metric('gregor_share_dead_letters_total workers jobs written')).toBe(3)
+})
+
+test('errors.deadletterqueue.copy.record.enable: a letter has key, value and headers, except those with its own names', async () => {
+  const leader = withDeadLetters({ configs: copying })
+  leader.produce([{ key: 'k', value: 'v', headers: { trace: 't', '__dlq.errors.offset': 'forged' } }], {
+    compression: CompressionCodec.GZIP
+  })
+  await rejectAll(leader)
+  expect(leader.letters).toMatchObject([{ key: Buffer.from('k'), value: Buffer.from('v') }])
+  expect(headersOf(leader.letters[0]!)).toEqual([
+    'trace=t',
+    '__dlq.errors.topic=jobs',
+    '__dlq.errors.partition=0',
+    '__dlq.errors.offset=0',
+    '__dlq.errors.group=workers',
+    '__dlq.errors.delivery.count=1',
+    '__dlq.errors.message=Offset rejected by client.'
+  ])
+})
+
+test('the partition of a letter is that of its record, modulo the partitions that there are', async () => {
+  const leader = withDeadLetters({ topics: { jobs: 4 } })
+  for (const log of leader.logs.values()) leader.produce([{ headers: { 'expires-at': 1 } }], { log })
+  await leader.worker().take()
+  await leader.pass()
+  expect(leader.letters.map((letter) => `${fieldOf(letter, 'partition')}→${letter.partition}`).sort()).toEqual([
+    '0→0',
+    '1→1',
+    '2→0',
+    '3→1'
+  ])
+})
+
+test('kafka#22802: letters are sent in batches that the topic takes, and one that is too large goes without its copy', async () => {
+  const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
+  leader.produce([800, 800, 1990, 800].map((bytes) => ({ value: 'x'.repeat(bytes) })))
+  await rejectAll(leader)
+  expect(leader.letters.map(({ value }) => value?.length)).toEqual([800, 800, undefined, 800])
+})
+
+test('thousands of letters arrive once each, in order, with their cause', async () => {
+  const leader = withDeadLetters({ configs: copying })
+  for (let batch = 0; batch < 2; batch++)
+    leader.produce(Array.from({ length: 1000 }, () => ({ value: 'x'.repeat(300) })))
+  await rejectAll(leader)
+  expect(leader.letters.map((letter) => Number(fieldOf(letter, 'offset')))).toEqual(
+    Array.from({ length: 2000 }, (_, offset) => offset)
+  )
+  expect(new Set(leader.letters.map((letter) => `${letter.value?.length} ${fieldOf(letter, 'message')}`))).toEqual(
+    new Set(['300 Offset rejected by client.'])
+  )
+})
+
+test('kafka#22502: a letter waits for as long as its topic is away, while its key goes on, and a new leader sends it', async () => {
+  const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
+  leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
+  leader.produce([{ key: 'a' }, { key: 'a' }])
+  await rejectAll(leader)
+  for (let attempt = 0; attempt < 20; attempt++) await leader.pass(2000)
+  const worker = leader.worker()
+  await worker.settle('accept', await worker.take())
+  const problem = 'dead letters wait: dlq.jobs does not take them: NOT_ENOUGH_REPLICAS'
+  expect(leader.report()).toMatchObject({ startOffset: 0, record: { state: 'archiving', problem } })
+  expect(leader.logger.lines).toEqual([problem])
+  leader.log.changeLeader()
+  leader.letterCode = ErrorCode.NONE
+  expect(await worker.take()).toBe('')
+  await leader.pass()
+  expect(leader.letters.map((letter) => fieldOf(letter, 'message'))).toEqual(['Offset rejected by client.'])
+  expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 0 })
+})
+
+test('a letter is sent only when its record is saved as archiving', async () => {
+  const leader = withDeadLetters()
+  leader.produce(1)
+  const worker = leader.worker()
+  await worker.take()
+  leader.states.held = []
+  void worker.settle('reject', '0')
+  await leader.pass()
+  expect(leader.letters).toHaveLength(0)
+  leader.states.release()
+  await leader.pass()
+  expect(leader.letters).toHaveLength(1)
+})
+
+test.each([
+  [
+    'dlq.missing',
+    'dlq.missing does not exist. Create it: gregor topics create dlq.missing --config errors.deadletterqueue.group.enable=true'
+  ],
+  ['dlq.closed', 'dlq.closed takes no dead letters. Set its config errors.deadletterqueue.group.enable=true'],
+  ['failed', 'failed does not begin with "dlq.". Change errors.deadletterqueue.topic.name of the group']
+])('errors.deadletterqueue.group.enable: letters for %s are dropped, counted and logged once', async (name, advice) => {
+  const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': name } })
+  leader.addTopic('dlq.closed', {})
+  leader.addTopic('failed', enabled)
+  for (let round = 0; round < 2; round++) {
+    leader.produce(2)
+    await rejectAll(leader)
+  }
+  expect(leader.report().startOffset).toBe(4)
+  expect(leader.logger.lines).toEqual([`dead letters are dropped: ${advice}`])
+  expect(leader.metric('gregor_share_dead_letters_total workers jobs dropped')).toBe(4)
+})
+
+test('errors.deadletterqueue.auto.create.topics.enable, errors.deadletterqueue.topic.name.prefix: a missing topic is created', async () => {
+  const settings = {
+    'errors.deadletterqueue.auto.create.topics.enable': true,
+    'errors.deadletterqueue.topic.name.prefix': ''
+  }
+  const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': 'failed' }, settings })
+  leader.produce(1)
+  await rejectAll(leader)
+  expect(leader.letters).toHaveLength(1)
+})
+
+test('share.version 1 has no dead letters', async () => {
+  const leader = withDeadLetters()
+  leader.setLevel(1)
+  leader.produce(1)
+  await rejectAll(leader)
+  expect([leader.letters.length, leader.report().startOffset]).toEqual([0, 1])
+})

@@ -1,0 +1,238 @@
+import { describe, expect, test } from '@jest/globals'
+import { BATCH_HEADER_BYTES, buildRecordBatch, CompressionCodec, prepareZstd } from '@gregor/protocol'
+import { type Job, Leader } from './support/leader.ts'
+
+const byKey = { 'share.ordering': 'key' }
+const keyed = (keys: string): Job[] => keys.split('').map((key) => (key === '-' ? {} : { key }))
+const later = (leader: Leader, ms: number, header = 'deliver-at'): Job => ({
+  headers: { [header]: leader.time.nowMs + ms }
+})
+
+describe('order by key', () => {
+  test('share.ordering: one record of a key is out at a time, with whichever member', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('aab--ba'))
+    const [a, b] = [leader.worker('a'), leader.worker('b')]
+    expect(await a.take()).toBe('0 2-4')
+    expect(await b.take()).toBe('')
+    expect(leader.report(6).record).toMatchObject({ state: 'blocked', byOffset: 0 })
+    await a.settle('accept', '0')
+    await a.settle('reject', '2')
+    expect(await b.take()).toBe('1 5')
+    await b.settle('release', '1')
+    expect(await a.take()).toBe('1#2')
+    a.disconnect()
+    await leader.pass()
+    expect(await b.take()).toBe('1#3 3-4#2')
+  })
+
+  test('the next record of a key waits until the one before is saved as done', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('aa'))
+    const [a, b] = [leader.worker('a'), leader.worker('b')]
+    await a.take()
+    await b.take()
+    leader.states.held = []
+    const accepted = a.settle('accept', '0')
+    expect(await b.take()).toBe('')
+    leader.states.release()
+    await accepted
+    expect(await b.take()).toBe('1')
+  })
+
+  test('a record that pauses or is scheduled holds up its key only', async () => {
+    const leader = new Leader({ configs: { ...byKey, 'share.release.backoff.mode': 'fixed' } })
+    leader.produce([{ ...later(leader, 5000), key: 'a' }, ...keyed('abbc')])
+    const worker = leader.worker()
+    expect(await worker.take()).toBe('2 4')
+    await worker.settle('release', '2')
+    expect(await worker.take()).toBe('')
+    await leader.pass(5000)
+    expect(await worker.take()).toBe('0 2#2')
+  })
+
+  test('a new leader keeps the order, and so does a log start that passes records', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('ababab'))
+    const worker = leader.worker()
+    await worker.take()
+    await worker.settle('accept', '1')
+    leader.log.changeLeader()
+    expect(await worker.take()).toBe('0 3')
+    leader.log.startOffset = 3
+    expect(await worker.take()).toBe('4')
+  })
+
+  test('records of a batch that cannot be read come one by one, between all others', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('a'))
+    leader.log.append(
+      buildRecordBatch({ records: [0, 1].map(() => ({ key: null, value: null, timestamp: 0 })) }).fill(
+        0xff,
+        BATCH_HEADER_BYTES
+      )
+    )
+    leader.produce(keyed('b'))
+    const worker = leader.worker()
+    for (const offset of ['0', '1', '2', '3']) {
+      expect([await worker.take(), await worker.take()]).toEqual([offset, ''])
+      await worker.settle('reject', offset)
+    }
+  })
+})
+
+describe('backoff', () => {
+  test.each([
+    ['fixed', [2000, 2000, 2000, 2000]],
+    ['linear', [2000, 4000, 6000, 8000]],
+    ['exponential', [2000, 4000, 8000, 10_000]]
+  ])('share.release.backoff.mode, share.release.backoff.ms, share.release.backoff.max.ms: %s', async (mode, pauses) => {
+    const configs = {
+      'share.release.backoff.mode': mode,
+      'share.release.backoff.ms': 2000,
+      'share.release.backoff.max.ms': 10_000
+    }
+    const leader = new Leader({ configs })
+    leader.produce(1)
+    const worker = leader.worker()
+    let taken = await worker.take()
+    for (const [index, pauseMs] of pauses.entries()) {
+      // A lock that runs out counts like a release.
+      await (index === 1 ? leader.pass(30_000) : worker.settle('release', taken))
+      expect(leader.metric('kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount workers jobs')).toBe(1)
+      await leader.pass(pauseMs * 0.8 - 1)
+      expect(await worker.take()).toBe('')
+      await leader.pass(Math.min(pauseMs * 1.2, 10_000) - pauseMs * 0.8 + 1)
+      taken = await worker.take()
+      expect(taken).toBe(`0#${index + 2}`)
+    }
+  })
+
+  test('records that fail together come back at different times', async () => {
+    const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
+    for (let batch = 0; batch < 20; batch++) leader.produce(1)
+    const worker = leader.worker()
+    await worker.settle('release', await worker.take())
+    await leader.pass(1000)
+    expect(leader.report().counts).toMatchObject({ available: 10, backoff: 10 })
+  })
+})
+
+describe('deliver-at and expires-at', () => {
+  test.each(Object.entries(CompressionCodec))(
+    'a scheduled record wakes a fetch at its time, and later ones pass it (%s)',
+    async (_, compression) => {
+      await prepareZstd()
+      const leader = new Leader()
+      leader.produce([later(leader, 5000), {}, later(leader, -1)], { compression })
+      const worker = leader.worker()
+      expect(await worker.take()).toBe('1-2')
+      const waiting = worker.take({ waitMs: 10_000 })
+      await leader.pass(4999)
+      expect(leader.report()).toMatchObject({
+        readyOffset: 3,
+        record: { offset: 0, state: 'scheduled', untilMs: leader.time.nowMs + 1 }
+      })
+      await leader.pass(1)
+      expect(await waiting).toBe('0')
+    }
+  )
+
+  test.each([
+    ['2033-05-18T03:33:20Z', ''],
+    ['2033-05-18T05:33:20.5+02:00', ''],
+    [' 2000000000000 ', ''],
+    ['2000000000000.25', ''],
+    ['2033-05-18T03:33:20', '0'],
+    ['tomorrow', '0'],
+    ['', '0'],
+    ['-5', '0']
+  ])('deliver-at %j', async (text, expected) => {
+    const leader = new Leader()
+    leader.produce([{ headers: { 'deliver-at': text } }])
+    expect(await leader.worker().take()).toBe(expected)
+  })
+
+  test('share.time.headers.enable: without it, and without the header, a batch stays one range', async () => {
+    const leader = new Leader({ configs: { 'share.time.headers.enable': false } })
+    leader.produce([later(leader, 5000), later(leader, -1, 'expires-at')])
+    const worker = leader.worker()
+    expect(await worker.take()).toBe('0-1')
+    leader.configure({ 'share.time.headers.enable': true })
+    leader.produce([{ headers: { other: 1 } }, {}])
+    expect(await worker.take()).toBe('2-3')
+    expect(leader.metric('kafka_server_sharepartitionmetrics_inflightbatchcount workers jobs')).toBe(2)
+  })
+
+  test('a record that has expired is not delivered, for the first time or again', async () => {
+    const leader = new Leader()
+    const expiring = (ms: number): Job => later(leader, ms, 'expires-at')
+    leader.produce([
+      expiring(0),
+      expiring(1000),
+      { headers: { ...later(leader, 9000).headers, ...expiring(1000).headers } }
+    ])
+    const worker = leader.worker()
+    expect(await worker.take()).toBe('1')
+    await worker.settle('release', '1')
+    await leader.pass(1000)
+    expect(await worker.take()).toBe('')
+    expect(leader.report().startOffset).toBe(3)
+    expect(leader.metric('gregor_share_given_up_records_total workers jobs expired')).toBe(3)
+  })
+
+  test('100,000 scheduled records at the front hold up nothing, and all come at their time', async () => {
+    const leader = new Leader({ configs: { 'share.partition.max.record.locks': 4000 } })
+    for (let batch = 0; batch < 8; batch++)
+      leader.produce(Array.from({ length: 12_500 }, (_, index) => later(leader, 1 + ((index * 7919) % 1000))))
+    leader.produce(1)
+    const worker = leader.worker()
+    expect(await worker.take({ waitMs: 5000 })).toBe('100000')
+    await worker.settle('accept', '100000')
+    expect(leader.report().counts.scheduled).toBe(100_000)
+    await leader.pass(1000)
+    while (leader.report().startOffset < 100_001)
+      await worker.settle('accept', await worker.take({ waitMs: 5000, maxRecords: 4000 }))
+    expect(leader.metric('kafka_server_sharegroupmetrics_recordacknowledgements_total Accept')).toBe(100_001)
+  })
+
+  test.each([
+    ['waiting-records', { settings: { 'group.share.partition.max.waiting.records': 150 } }],
+    ['memory', { configs: { 'share.partition.max.record.locks': 100 }, windowsBytesMax: 1 }]
+  ])('group.share.partition.max.waiting.records: a full window takes no more records (%s)', async (stall, options) => {
+    const leader = new Leader(options)
+    leader.produce(Array.from({ length: 151 }, () => later(leader, 1000)))
+    const worker = leader.worker()
+    await worker.take()
+    leader.produce(1)
+    expect(await worker.take()).toBe('')
+    expect(leader.report(151)).toMatchObject({ stall, record: { state: 'unread' } })
+    expect(leader.metric(`gregor_share_stalled_partitions workers jobs ${stall}`)).toBe(1)
+    await leader.pass(1000)
+    while (leader.report().startOffset < 152) await worker.settle('accept', await worker.take())
+    expect(leader.report().stall).toBeUndefined()
+  })
+})
+
+test('share.topic.priority: urgent topics come first, and none starves', async () => {
+  const leader = new Leader({
+    configs: { 'share.topic.priority': 'urgent,normal' },
+    topics: { other: 1, normal: 2, urgent: 3 }
+  })
+  for (const log of leader.logs.values()) leader.produce(100, { log })
+  const worker = leader.worker()
+  const served = new Map<string, number>()
+  for (let fetch = 0; fetch < 40; fetch++) {
+    const { topicId, partition } = (await worker.answers({ maxRecords: 1, isExact: true }))[0]!
+    const name = `${leader.cluster.image.topics.get(topicId)!.name}-${partition}`
+    served.set(name, (served.get(name) ?? 0) + 1)
+  }
+  expect(Object.fromEntries(served)).toEqual({
+    'urgent-0': 12,
+    'urgent-1': 12,
+    'urgent-2': 12,
+    'normal-0': 1,
+    'normal-1': 1,
+    'other-0': 2
+  })
+})

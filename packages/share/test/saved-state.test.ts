@@ -1,0 +1,214 @@
+import { describe, expect, test } from '@jest/globals'
+import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
+import { Leader } from './support/leader.ts'
+
+describe('where a group begins', () => {
+  test.each([
+    ['earliest', '0-2'],
+    ['latest', ''],
+    ['by_duration:PT1H30M', '1-2'],
+    ['by_duration:P1D', '0-2'],
+    ['by_duration:PT0.5S', '']
+  ])('share.auto.offset.reset: %s', async (reset, expected) => {
+    const leader = new Leader({ configs: { 'share.auto.offset.reset': reset } })
+    for (const pauseMs of [3_600_000, 3_600_000, 1000]) {
+      leader.produce(1)
+      await leader.pass(pauseMs)
+    }
+    expect(await leader.worker().take()).toBe(expected)
+  })
+
+  test('the start is saved when it is found, so a new leader skips nothing with latest', async () => {
+    const leader = new Leader({ configs: { 'share.auto.offset.reset': 'latest' } })
+    leader.produce(5)
+    const worker = leader.worker()
+    expect(await worker.take()).toBe('')
+    leader.produce(2)
+    leader.log.changeLeader()
+    expect(await worker.take()).toBe('5-6')
+  })
+
+  test('kafka#19861: state that was never made is an error, and is looked for again', async () => {
+    const leader = new Leader()
+    leader.produce(1)
+    const request = { groupId: 'strangers' }
+    const worker = leader.worker()
+    expect(await worker.answers({ waitMs: 5000, request })).toMatchObject([
+      { fetchRefusal: { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } }
+    ])
+    expect(leader.log.watchers.size).toBe(0)
+    leader.states.initialize({ ...leader.key, ...request }, 0)
+    expect(await worker.take({ request })).toBe('0')
+  })
+
+  test.each([1, 2])('a new member sees offsets that were altered, also in state epoch %i', async (stateEpoch) => {
+    const leader = new Leader()
+    leader.produce(3)
+    const worker = leader.worker()
+    await worker.settle('accept', await worker.take())
+    worker.disconnect()
+    leader.states.initialize(leader.key, 1, stateEpoch)
+    expect(await worker.take()).toBe('1-2')
+  })
+
+  test('a member that has stayed learns of altered offsets by its next acknowledgement', async () => {
+    const leader = new Leader()
+    leader.produce(3)
+    const worker = leader.worker()
+    await worker.take()
+    leader.states.initialize(leader.key, 2, 2)
+    expect(await worker.settle('accept', '0-2')).toBe('NOT_LEADER_OR_FOLLOWER')
+    expect(await worker.take()).toBe('2')
+  })
+})
+
+describe('leaders and coordinators that change', () => {
+  test('a new leader knows what was settled, and not the locks', async () => {
+    const leader = new Leader()
+    leader.produce(6)
+    const worker = leader.worker()
+    await worker.take()
+    await worker.acknowledge([{ firstOffset: 1, lastOffset: 4, acknowledgeTypes: [1, 2, 3, 1] }])
+    leader.log.changeLeader()
+    expect(await worker.settle('accept', '0')).toBe('INVALID_RECORD_STATE')
+    expect(await worker.take()).toBe('0 2#2 5')
+    await worker.settle('accept', '0 5')
+    expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 3 })
+  })
+
+  test('a broker that no longer leads says so, also to a fetch that waits', async () => {
+    const leader = new Leader()
+    leader.produce(1)
+    const worker = leader.worker()
+    await worker.take()
+    const waiting = worker.answers({ waitMs: 5000 })
+    await leader.pass()
+    leader.log.loseLeadership()
+    expect(await waiting).toMatchObject([{ fetchRefusal: { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } }])
+    expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
+  })
+
+  test('a leader that was replaced without knowing confirms nothing', async () => {
+    const leader = new Leader()
+    leader.produce(2)
+    const worker = leader.worker()
+    await worker.take({ maxRecords: 1, isExact: true })
+    await leader.states.read(leader.key, leader.log.leaderEpoch + 1)
+    expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
+    expect(await worker.answers()).toMatchObject([{ fetchRefusal: { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } }])
+  })
+
+  test('one write has all that was acknowledged while the one before was under way', async () => {
+    const leader = new Leader()
+    leader.produce(10)
+    const worker = leader.worker()
+    await worker.take()
+    const before = leader.states.writes.length
+    leader.states.held = []
+    const answers = ['0', '1', '2', '3'].map((offset) => worker.settle('accept', offset))
+    leader.states.release()
+    expect(await Promise.all(answers)).toEqual(['NONE', 'NONE', 'NONE', 'NONE'])
+    expect(leader.states.writes.slice(before).map(({ startOffset }) => startOffset)).toEqual([1, 4])
+  })
+
+  test('kafka#20310: while saves fail a record is not delivered again, so the limit holds', async () => {
+    const leader = new Leader({ configs: { 'share.delivery.count.limit': 2 } })
+    leader.produce(2)
+    const worker = leader.worker()
+    await worker.take()
+    leader.states.isAway = true
+    expect(await worker.settle('release', '0')).toBe('COORDINATOR_NOT_AVAILABLE')
+    await leader.pass(30_000)
+    expect(await worker.take()).toBe('')
+    expect(leader.report(1)).toMatchObject({ record: { state: 'saving' }, problem: expect.any(String) })
+    expect(leader.metric('gregor_share_stalled_partitions workers jobs coordinator')).toBe(1)
+    expect(leader.logger.lines).toHaveLength(1)
+    leader.states.isAway = false
+    await leader.pass(2000)
+    expect(await worker.take()).toBe('0-1#2')
+    await leader.pass(30_000)
+    expect(await worker.take()).toBe('')
+    expect(leader.report()).toMatchObject({ startOffset: 2, problem: undefined })
+  })
+
+  test('while the state cannot be loaded a fetch has no records and no error', async () => {
+    const leader = new Leader()
+    leader.produce(1)
+    leader.states.isAway = true
+    const worker = leader.worker()
+    const first = worker.answers()
+    await leader.pass()
+    await leader.pass(500)
+    expect(await first).toEqual([])
+    expect(leader.report()).toMatchObject({ startOffset: -1, problem: expect.any(String) })
+    const second = worker.take({ waitMs: 5000 })
+    leader.states.isAway = false
+    await leader.pass(2000)
+    expect(await second).toBe('0')
+  })
+})
+
+describe('offsets without records', () => {
+  test('records that the log has deleted are done, whatever their state', async () => {
+    const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
+    leader.produce(4)
+    leader.produce(4)
+    const worker = leader.worker()
+    await worker.take({ maxRecords: 4 })
+    await worker.settle('release', '0')
+    leader.log.startOffset = 3
+    expect(await worker.settle('accept', '1-3')).toBe('NONE')
+    leader.log.startOffset = 6
+    await leader.pass(2000)
+    expect(await worker.take()).toBe('6-7')
+    expect(leader.report()).toMatchObject({ startOffset: 6, counts: { backoff: 0, acquired: 2 } })
+  })
+
+  test('what compaction has removed is done, before or after its first delivery', async () => {
+    const leader = new Leader()
+    for (let batch = 0; batch < 2; batch++) leader.produce(2)
+    const worker = leader.worker()
+    await worker.settle('release', await worker.take())
+    for (let batch = 0; batch < 2; batch++) leader.produce(2)
+    for (const offset of [0, 4]) leader.log.removeBatchAt(offset)
+    expect(await worker.take()).toBe('2-3#2 6-7')
+    await worker.settle('accept', '2-3 6-7')
+    expect(leader.states.of(leader.key).startOffset).toBe(8)
+  })
+
+  test.each([
+    ['none', '0-4'],
+    ['key', '0 4']
+  ])(
+    'holes within a batch are for the client to report, unless the leader decodes it (ordering %s)',
+    async (ordering, expected) => {
+      const leader = new Leader({ configs: { 'share.ordering': ordering } })
+      leader.log.append(
+        buildRecordBatch({
+          records: [0, 4].map((offsetDelta) => ({ key: null, value: null, timestamp: 0, offsetDelta }))
+        })
+      )
+      expect(await leader.worker().take()).toBe(expected)
+    }
+  )
+
+  test.each([
+    ['read_uncommitted', '0-4', ''],
+    ['read_committed', '0', '3-4']
+  ])('share.isolation.level: %s', async (level, whileOpen, afterwards) => {
+    const leader = new Leader({ configs: { 'share.isolation.level': level } })
+    leader.produce(1)
+    leader.produce(2, { producerId: 7, transactional: true })
+    leader.produce(2, { producerId: 8, transactional: true })
+    const worker = leader.worker()
+    const taken = [await worker.take()]
+    expect(leader.report().stall).toBe(level === 'read_committed' ? 'open-transaction' : undefined)
+    leader.log.endTransaction(7, 'abort')
+    leader.log.endTransaction(8, 'commit')
+    taken.push(await worker.take())
+    expect(taken).toEqual([whileOpen, afterwards])
+    await worker.settle('accept', taken.join(' ').trim())
+    // The markers leave no lag.
+    expect(leader.states.of(leader.key).startOffset).toBe(7)
+  })
+})

@@ -1,0 +1,95 @@
+import type {
+  SavedState,
+  SharePartitionKey,
+  ShareStates,
+  StateBatch,
+  StateChange,
+  StateOutcome,
+  StateSummary
+} from '@gregor/coordinator'
+import { ErrorCode } from '@gregor/protocol'
+
+interface State {
+  stateEpoch: number
+  leaderEpoch: number
+  startOffset: number
+  deliveryCompleteCount: number
+  /** By offset. */
+  readonly records: Map<number, Pick<StateBatch, 'deliveryState' | 'deliveryCount'>>
+}
+
+const outcome = (errorCode: number): StateOutcome => ({ errorCode, errorMessage: null })
+const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => [groupId, topicId, partition].join()
+
+/** Share coordinators that keep each offset by itself. */
+export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 'write'> {
+  readonly writes: StateChange[] = []
+  /** No coordinator answers in time. */
+  isAway = false
+  /** While it is set, writes wait in it. */
+  held: (() => void)[] | undefined
+  readonly #states = new Map<string, State>()
+
+  of(key: SharePartitionKey): State {
+    return this.#states.get(nameOf(key))!
+  }
+
+  initialize(key: SharePartitionKey, startOffset = -1, stateEpoch = 1): void {
+    this.#states.set(nameOf(key), {
+      stateEpoch,
+      leaderEpoch: -1,
+      startOffset,
+      deliveryCompleteCount: 0,
+      records: new Map()
+    })
+  }
+
+  release(): void {
+    const held = this.held ?? []
+    this.held = undefined
+    for (const goOn of held) goOn()
+  }
+
+  read(key: SharePartitionKey, leaderEpoch: number): Promise<SavedState> {
+    const errorCode = this.#check(key, { leaderEpoch })
+    if (errorCode !== ErrorCode.NONE)
+      return Promise.resolve({ ...outcome(errorCode), stateEpoch: -1, startOffset: -1, stateBatches: [] })
+    const { stateEpoch, startOffset, records } = Object.assign(this.of(key), { leaderEpoch })
+    const stateBatches = [...records]
+      .filter(([offset]) => offset >= startOffset)
+      .sort(([left], [right]) => left - right)
+      .map(([offset, record]) => ({ firstOffset: offset, lastOffset: offset, ...record }))
+    return Promise.resolve({ ...outcome(errorCode), stateEpoch, startOffset, stateBatches })
+  }
+
+  readSummary(key: SharePartitionKey): Promise<StateSummary> {
+    const none = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
+    const errorCode = this.isAway ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE
+    return Promise.resolve({ ...(this.#states.get(nameOf(key)) ?? none), ...outcome(errorCode) })
+  }
+
+  async write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome> {
+    if (this.held !== undefined) await new Promise<void>((resolve) => this.held!.push(resolve))
+    const errorCode = this.#check(key, change)
+    if (errorCode !== ErrorCode.NONE) return outcome(errorCode)
+    this.writes.push(change)
+    const { startOffset, deliveryCompleteCount } = change
+    const { records } = Object.assign(this.of(key), { startOffset, deliveryCompleteCount })
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of change.stateBatches) {
+      for (let offset = firstOffset; offset <= lastOffset; offset++)
+        records.set(offset, { deliveryState, deliveryCount })
+    }
+    return outcome(errorCode)
+  }
+
+  #check(
+    key: SharePartitionKey,
+    { leaderEpoch, stateEpoch = Infinity }: { leaderEpoch: number; stateEpoch?: number }
+  ): number {
+    if (this.isAway) return ErrorCode.COORDINATOR_NOT_AVAILABLE
+    const state = this.#states.get(nameOf(key))
+    if (state === undefined) return ErrorCode.INVALID_REQUEST
+    if (leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
+    return stateEpoch < state.stateEpoch ? ErrorCode.FENCED_STATE_EPOCH : ErrorCode.NONE
+  }
+}

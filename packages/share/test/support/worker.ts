@@ -1,0 +1,90 @@
+import { errorInfo } from '@gregor/protocol'
+import { AcknowledgeType } from '../../src/core/acknowledgements.ts'
+import { type PartitionAnswer, shareAcknowledge, shareFetch } from '../../src/index.ts'
+import type { FetchLimits } from '../../src/share-fetch.ts'
+import type { FetchRequest, ShareAnswer } from '../../src/share-requests.ts'
+import type { Leader } from './leader.ts'
+
+export type Verdict = keyof typeof AcknowledgeType
+type Fetch = Partial<FetchLimits> & { readonly waitMs?: number; readonly request?: Partial<FetchRequest> }
+
+/** A member with its session. Offsets are those of the first partition, unless a request says otherwise. */
+export class Worker {
+  readonly memberId: string
+  epoch = 0
+  readonly #leader: Leader
+  readonly #goneTasks = new Set<() => void>()
+
+  constructor(leader: Leader, memberId: string) {
+    this.#leader = leader
+    this.memberId = memberId
+  }
+
+  fetch({ waitMs = 0, request, ...limits }: Fetch = {}): Promise<ShareAnswer> {
+    const { manager, time, logs } = this.#leader
+    const partitions = this.epoch === 0 ? [...logs.keys()].map((key) => ({ ...key, acknowledgementBatches: [] })) : []
+    const usual = { minBytes: 1, maxBytes: 2 ** 26, maxRecords: 500, batchSize: 500, isExact: false, room: undefined }
+    const all = { ...usual, deadlineMs: time.monotonicMs() + waitMs, ...limits }
+    return shareFetch(manager, { ...this.#next(), partitions, forgotten: [], limits: all, ...request })
+  }
+
+  async answers(fetch?: Fetch): Promise<readonly PartitionAnswer[]> {
+    const answer = await this.fetch(fetch)
+    if (!answer.ok) throw new Error(answer.error.errorMessage)
+    return answer.value.partitions
+  }
+
+  /** What it acquires, as `0-4` or `7`, with `#2` for a second delivery. */
+  async take(fetch?: Fetch): Promise<string> {
+    const ranges = (await this.answers(fetch)).flatMap(({ acquired = [] }) => acquired)
+    return ranges
+      .map(
+        ({ firstOffset: first, lastOffset: last, deliveryCount: count }) =>
+          `${first}${last > first ? `-${last}` : ''}${count > 1 ? `#${count}` : ''}`
+      )
+      .join(' ')
+  }
+
+  /** Takes offsets as `take` tells them. Resolves with the name of the error. */
+  settle(verdict: Verdict, offsets: string): Promise<string> {
+    const batches = offsets.split(' ').map((range) => {
+      const [firstOffset = 0, lastOffset = firstOffset] = range.split('#')[0]!.split('-').map(Number)
+      return { firstOffset, lastOffset, acknowledgeTypes: [AcknowledgeType[verdict]] }
+    })
+    return this.acknowledge(batches, { isRenewAck: verdict === 'renew' })
+  }
+
+  async acknowledge(
+    acknowledgementBatches: FetchRequest['partitions'][number]['acknowledgementBatches'],
+    request: Partial<FetchRequest> = {}
+  ): Promise<string> {
+    const { manager, key } = this.#leader
+    const answer = await shareAcknowledge(manager, {
+      ...this.#next(),
+      partitions: [{ ...key, acknowledgementBatches }],
+      ...request
+    })
+    const refusal = answer.ok ? answer.value.partitions[0]?.acknowledgeRefusal : answer.error
+    return errorInfo(refusal?.errorCode ?? 0).name
+  }
+
+  disconnect(): void {
+    this.epoch = 0
+    for (const task of this.#goneTasks) task()
+    this.#goneTasks.clear()
+  }
+
+  #next(): Omit<FetchRequest, 'partitions' | 'forgotten' | 'limits'> {
+    return {
+      groupId: this.#leader.key.groupId,
+      holder: { memberId: this.memberId, clientId: 'client', host: '127.0.0.1' },
+      epoch: this.epoch++,
+      isRenewAck: false,
+      refusalOf: () => undefined,
+      onGone: (task) => {
+        this.#goneTasks.add(task)
+        return () => this.#goneTasks.delete(task)
+      }
+    }
+  }
+}
