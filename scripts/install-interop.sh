@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs what the interop suites need beyond Node: kcat (Debian), confluent-kafka (PyPI, in a virtual environment of
 # the repository), the Java tools and message schemas of Apache Kafka by the scripts beside that which GREGOR_KAFKA_SH
-# names, and the jars of our own Java programs (Maven; JDK 17). Prints the settings for the suites. Quick when all is there.
+# names, the jars of our own Java programs and of Kafka 4.4 (Maven; JDK 17), and where Go is, the tests of franz-go.
+# Prints the settings for the suites. Quick when all is there.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 kafka=${GREGOR_KAFKA_SH:-$root/../shared/kafka/kafka.sh}
@@ -16,11 +17,25 @@ if ! "$venv/bin/python" -c 'import confluent_kafka, fastavro, jsonschema, google
 fi
 [ -x "$kafka" ] || { echo "no Kafka tools at $kafka: set GREGOR_KAFKA_SH" >&2; exit 1; }
 "$kafka" fetch >&2
-pom=$root/test/interop/java/pom.xml libs=$root/.tmp/java/libs
-if ! cmp -s "$pom" "$libs/pom.xml"; then
+# jars POM FOLDER
+jars() {
+  local pom=$root/test/interop/java/$1 libs=$root/.tmp/$2/libs
+  cmp -s "$pom" "$libs/pom.xml" && return
   rm -rf "$libs"
   mvn -q -B -f "$pom" dependency:copy-dependencies -DoutputDirectory="$libs" >&2
-  cp "$pom" "$libs"
+  # The script of the tools takes a folder with this file for complete.
+  touch "$libs/.done"
+  cp "$pom" "$libs/pom.xml"
+}
+jars pom.xml java
+jars pom-4.4.xml kafka-4.4
+franz=$root/.tmp/franz-go franz_version=v1.22.3
+if command -v go >/dev/null && ! grep -qs "franz-go $franz_version" "$franz/go.mod"; then
+  rm -rf "$franz" && mkdir -p "$franz"
+  (cd "$franz" && go mod init interop && go get "github.com/twmb/franz-go/pkg/kgo@$franz_version") >&2
+fi
+if command -v go >/dev/null && [ ! -x "$franz/kgo.test" ]; then
+  (cd "$franz" && nice go test -c -vet=off -o kgo.test github.com/twmb/franz-go/pkg/kgo) >&2
 fi
 messages=$root/.tmp/messages
 [ -e "$messages/.done" ] || { "$(dirname "$kafka")/messages.sh" "$messages" >&2 && touch "$messages/.done"; }

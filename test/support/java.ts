@@ -15,6 +15,12 @@ const folder = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
 const sources = fileURLToPath(new URL('../interop/java/', import.meta.url))
 const jars = join(folder, 'libs', '*')
 
+/** Of Apache Kafka. Most tests use the first; those of share groups use both. */
+export const kafkaVersions = ['4.3', '4.4'] as const
+export type KafkaVersion = (typeof kafkaVersions)[number]
+/** Has the jars that pom-4.4.xml names. */
+export const kafka44Folder = fileURLToPath(new URL('../../.tmp/kafka-4.4', import.meta.url))
+
 /** Where the classes of the present sources are, or will be. */
 async function classesFolder(): Promise<string> {
   const hash = createHash('sha256')
@@ -50,10 +56,13 @@ const options = [
   '-Xmx256m',
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'
+  '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
+  // Kafka 4.4 comes with log4j, which would write between the lines of a program.
+  '-Dlog4j2.level=off'
 ]
 
 /** Starts a program by its class. */
-export function startJava(main: string, args: readonly string[]): Program {
-  return startProgram('java', [...options, '-cp', `${jars}:${classes}`, main, ...args])
+export function startJava(main: string, args: readonly string[], version: KafkaVersion = '4.3'): Program {
+  const libraries = version === '4.3' ? jars : join(kafka44Folder, 'libs', '*')
+  return startProgram('java', [...options, '-cp', `${libraries}:${classes}`, main, ...args])
 }

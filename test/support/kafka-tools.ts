@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll } from '@jest/globals'
+import { kafka44Folder, type KafkaVersion } from './java.ts'
 import { type Program, startProgram } from './program.ts'
 import type { RunResult } from './run.ts'
 import { until } from './until.ts'
@@ -11,15 +12,24 @@ const tools = fileURLToPath(new URL('../interop/java/Tools.java', import.meta.ur
 // Less is compiled, and less is tried: most programs take no time.
 export const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-/** All tools of a test file run in one JVM, which the first of them starts. */
-let jvm: Program | undefined
-let asked = 0
-afterAll(() => jvm?.kill())
+/** All tools of a test file and version run in one JVM, which the first of them starts. */
+const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: number }>> = {}
+afterAll(() => Promise.all(Object.values(jvms).map(({ running }) => running.kill())))
+
+function startTools(version: KafkaVersion): Program {
+  const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Folder}`]
+  return startProgram('env', [...home, kafkaScript, 'run', ...jvmOptions, tools])
+}
 
 /** Runs a command-line tool of Apache Kafka by its class; `input` is what it reads. */
-async function tryKafkaTool(tool: string, args: readonly string[], input = ''): Promise<RunResult> {
-  const running = (jvm ??= startProgram(kafkaScript, ['run', ...jvmOptions, tools]))
-  const turn = asked++
+export async function tryKafkaTool(
+  tool: string,
+  args: readonly string[],
+  { input = '', version = '4.3' }: { readonly input?: string; readonly version?: KafkaVersion } = {}
+): Promise<RunResult> {
+  const jvm = (jvms[version] ??= { running: startTools(version), asked: 0 })
+  const { running } = jvm
+  const turn = jvm.asked++
   running.tell([input, tool, ...args].map((text) => Buffer.from(text).toString('base64')).join(' '))
   const answer = await until(`${tool} ends`, () => running.lines[turn] ?? !running.running, 120_000).catch(() => true)
   if (typeof answer !== 'string') {
@@ -34,7 +44,7 @@ async function tryKafkaTool(tool: string, args: readonly string[], input = ''): 
 
 /** The same, but anything but success rejects, with what the tool said. */
 export async function runKafkaTool(tool: string, args: readonly string[], input = ''): Promise<RunResult> {
-  const result = await tryKafkaTool(tool, args, input)
+  const result = await tryKafkaTool(tool, args, { input })
   if (result.code === 0) return result
   throw new Error(`${tool} ${args.join(' ')} ended with ${result.code}:\n${result.stdout}${result.stderr}`)
 }

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import org.apache.kafka.common.utils.Exit;
+// Exit is in the first of these up to Kafka 4.3, and in the second from 4.4 on.
+import org.apache.kafka.common.utils.*;
+import org.apache.kafka.common.utils.internals.*;
 
 /**
  * Runs Kafka's command-line tools one after the other in one process: a JVM for each would take most of the time. A line of its input

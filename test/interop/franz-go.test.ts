@@ -1,0 +1,30 @@
+// franz-go's own tests of share groups. `scripts/install-interop.sh` builds them where Go is installed.
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { quickShareSettings } from '../support/queues.ts'
+import { runOk } from '../support/run.ts'
+
+const tests = fileURLToPath(new URL('../../.tmp/franz-go/kgo.test', import.meta.url))
+const describeWithGo = existsSync(tests) ? describe : describe.skip
+
+describeWithGo('franz-go', () => {
+  let cluster: TestCluster
+  beforeAll(async () => {
+    cluster = await startTestCluster({ settings: quickShareSettings })
+  })
+  afterAll(() => cluster?.dispose())
+
+  test.concurrent.each(['TestShareGroupETL', 'TestShareGroupAckOnClose', 'TestShareGroupOffsetsAdmin'])(
+    '%s',
+    async (name) => {
+      const records = process.env['FRANZ_GO_RECORDS'] ?? '20000'
+      const environment = { KGO_SEEDS: cluster.bootstrap, KGO_TEST_RECORDS: records, KGO_LOG_LEVEL: 'none' }
+      const { stdout } = await runOk(tests, ['-test.run', `^${name}$`, '-test.v'], { environment, timeoutMs: 270_000 })
+      // It skips its tests where a broker lacks their requests.
+      expect(stdout).toContain(`--- PASS: ${name} `)
+    },
+    300_000
+  )
+})

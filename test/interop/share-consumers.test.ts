@@ -1,0 +1,366 @@
+// Share groups (KIP-932), and what Gregor adds to them, with unchanged clients: KafkaShareConsumer and librdkafka.
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import type { Message } from 'kafkajs'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { compileJava, type KafkaVersion, kafkaVersions } from '../support/java.ts'
+import { Queues, quickShareSettings } from '../support/queues.ts'
+import { runOk } from '../support/run.ts'
+import { type Delivery, type ShareMember, ShareMembers, tries } from '../support/share-members.ts'
+import { until } from '../support/until.ts'
+
+let cluster: TestCluster
+let queues: Queues
+const jvms = new Map<KafkaVersion, ShareMembers>()
+beforeAll(async () => {
+  await compileJava()
+  cluster = await startTestCluster({ settings: { ...quickShareSettings, 'log.cleaner.backoff.ms': '200' } })
+  for (const version of kafkaVersions) jvms.set(version, new ShareMembers(cluster.bootstrap, version))
+  queues = new Queues(cluster.bootstrap)
+  await queues.connect()
+})
+afterAll(async () => {
+  await Promise.all([...jvms.values()].map((jvm) => jvm.kill()))
+  await queues?.disconnect()
+  await cluster?.dispose()
+})
+
+interface QueueOptions {
+  readonly group?: Record<string, string>
+  readonly topic?: Record<string, string>
+  readonly partitions?: number
+}
+
+let made = 0
+
+/** A new topic, and a share group of the same name. */
+async function newQueue(version: KafkaVersion, { group, topic, partitions }: QueueOptions = {}) {
+  const name = `queue-${made++}`
+  await Promise.all([queues.createTopic(name, topic, partitions), queues.configureGroup(name, group)])
+  const join = (config: object = {}, topics = [name]) => jvms.get(version)!.join(name, topics, config)
+  const send = (...records: (string | Message)[]) => queues.send(name, ...records)
+  /** What the group has yet to do: all that a new member gets before a record that is sent now. */
+  const left = async () => {
+    await send('end')
+    const records = await finish(await join(), has('end'))
+    return tries(records.slice(0, -1))
+  }
+  return { name, join, send, left }
+}
+
+const has = (wanted: string) => (records: readonly Delivery[]) => records.some(({ value }) => value === wanted)
+const atLeast = (count: number) => (records: readonly Delivery[]) => records.length >= count
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index))
+const values = (records: readonly Delivery[]): string[] => records.map(({ value }) => value)
+const limitedTo = (records: number) => ({ 'share.acquire.mode': 'record_limit', 'max.poll.records': records })
+
+/** Works, and leaves the group. */
+async function finish(member: ShareMember, ...how: Parameters<ShareMember['work']>): Promise<Delivery[]> {
+  const polls = await member.work(...how)
+  await member.close()
+  return polls.flat()
+}
+
+async function transact(topic: string, value: string, end: 'commit' | 'abort'): Promise<void> {
+  const producer = queues.kafka.producer({ transactionalId: topic, idempotent: true, maxInFlightRequests: 1 })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic, messages: [{ value }] })
+  await transaction[end]()
+  await producer.disconnect()
+}
+
+/** The first records of a topic, as `kcat -f` formats them. */
+async function kcat(topic: string, format: string, ...end: string[]): Promise<string[]> {
+  const read = ['-b', cluster.bootstrap, '-C', '-q', '-t', topic, '-o', 'beginning', '-f', `${format}\\n`]
+  return (await runOk('kcat', [...read, ...end])).stdout.trim().split('\n')
+}
+
+describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
+  test.concurrent('implicitly accepts with the next poll, and tells its callback', async () => {
+    const queue = await newQueue(version)
+    await queue.send('a', 'b')
+    const member = await queue.join({ 'share.acknowledgement.mode': 'implicit' })
+    expect(tries(await member.take())).toEqual(['a#1', 'b#1'])
+    await queue.send('c')
+    expect(tries(await member.take())).toEqual(['c#1'])
+    await member.close()
+    expect(await member.outcomes()).toEqual({ 0: 'ok', 1: 'ok' })
+    expect(await queue.left()).toEqual(['c#2'])
+  })
+
+  test.concurrent('accepts, releases and rejects, by commitSync and commitAsync', async () => {
+    const queue = await newQueue(version)
+    await queue.send('a', 'b', 'c', 'd')
+    const member = await queue.join()
+    await member.take()
+    await member.acknowledge('ACCEPT', 'RELEASE', 'REJECT', 'RELEASE')
+    expect(await member.commitSync()).toEqual(['ok'])
+    expect(tries(await member.take())).toEqual(['b#2', 'd#2'])
+    await member.acknowledge('ACCEPT', 'RELEASE')
+    await member.commitAsync()
+    await member.close()
+    expect(await member.outcomes()).toEqual({ 0: 'ok', 1: 'ok', 2: 'ok', 3: 'ok' })
+    expect(await queue.left()).toEqual(['d#3'])
+  })
+
+  test.concurrent('gets a whole batch by default, and a part of it with record_limit', async () => {
+    const queue = await newQueue(version)
+    await queue.send(...numbers(8))
+    const [exact, soft] = await Promise.all([queue.join(limitedTo(3)), queue.join({ 'max.poll.records': 3 })])
+    expect(values(await exact.take())).toEqual(['0', '1', '2'])
+    expect(values(await soft.take())).toEqual(['3', '4', '5', '6', '7'])
+    await Promise.all([exact.close(), soft.close()])
+  })
+
+  test.concurrent('renews a lock, and keeps the record', async () => {
+    const queue = await newQueue(version, { group: { 'share.record.lock.duration.ms': '50000' } })
+    await queue.send('long', 'short')
+    const member = await queue.join()
+    await member.take()
+    expect(await member.lockTimeoutMs()).toBe(50_000)
+    await member.acknowledge('RENEW', 'ACCEPT')
+    expect(await member.commitSync()).toEqual(['ok'])
+    expect(tries(await member.take())).toEqual(['long#1'])
+    // This time the next poll carries it, in a ShareFetch.
+    await member.acknowledge('RENEW')
+    expect(tries(await member.take())).toEqual(['long#1'])
+    await member.acknowledge('ACCEPT')
+    await member.close()
+    expect(await queue.left()).toEqual([])
+  })
+
+  test.concurrent('loses a record whose lock has run out, and is told so', async () => {
+    const queue = await newQueue(version, { group: { 'share.record.lock.duration.ms': '1000' } })
+    await queue.send('slow')
+    const [first, second] = await Promise.all([queue.join(), queue.join()])
+    await first.take()
+    expect(await second.take()).toMatchObject([{ value: 'slow' }])
+    await first.acknowledge('ACCEPT')
+    expect(await first.commitSync()).toEqual(['InvalidRecordStateException'])
+    await Promise.all([first.close(), second.close()])
+  })
+
+  test.concurrent('gets a record that is always released as often as the limit says', async () => {
+    const queue = await newQueue(version, { group: { 'share.delivery.count.limit': '3' } })
+    await queue.send('poison')
+    const records = await finish(await queue.join(), atLeast(3), () => 'RELEASE')
+    expect(tries(records)).toEqual(['poison#1', 'poison#2', 'poison#3'])
+    expect(await queue.left()).toEqual([])
+  })
+
+  test.concurrent('shares two partitions with two others, and each record is done once', async () => {
+    const queue = await newQueue(version, { partitions: 2 })
+    const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
+    await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
+    // Nobody acknowledges before all three have records, so two of them have the same partition.
+    const held = await Promise.all(members.map((member) => member.take()))
+    const done = held.flat()
+    const accept = (record: Delivery) => (done.push(record), 'ACCEPT' as const)
+    await Promise.all(
+      members.map(async (member, index) => {
+        await member.acknowledge(...held[index]!.map(() => 'ACCEPT' as const))
+        await finish(member, () => done.length >= 200, accept)
+      })
+    )
+    expect(values(done).toSorted()).toEqual(numbers(200).toSorted())
+  })
+
+  test.concurrent.each([
+    ['read_uncommitted', ['committed', 'aborted', 'plain']],
+    ['read_committed', ['committed', 'plain']]
+  ])('reads transactions with %s', async (level, expected) => {
+    const queue = await newQueue(version, { group: { 'share.isolation.level': level } })
+    await transact(queue.name, 'committed', 'commit')
+    await transact(queue.name, 'aborted', 'abort')
+    await queue.send('plain')
+    expect(values(await finish(await queue.join(), has('plain')))).toEqual(expected)
+    expect(await queue.left()).toEqual([])
+  })
+})
+
+describe('KafkaShareConsumer, whatever is in the log', () => {
+  test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])('reads parts of a batch in %s', async (codec) => {
+    const queue = await newQueue('4.4', { topic: { 'compression.type': codec } })
+    await queue.send(...numbers(5))
+    const member = await queue.join(limitedTo(2))
+    expect((await member.work(atLeast(5))).map(values)).toEqual([['0', '1'], ['2', '3'], ['4']])
+    await member.close()
+  })
+
+  test.concurrent('passes the holes that compaction left', async () => {
+    const topic = { 'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' }
+    const queue = await newQueue('4.4', { topic })
+    const send = (...records: string[]) => queue.send(...records.map((value) => ({ key: value[0]!, value })))
+    await send('a1', 'b1', 'c1', 'd1')
+    await send('a2')
+    await send('a3', 'c2')
+    const isCompacted = async () => {
+      await send('z')
+      return !(await kcat(queue.name, '%s', '-e')).some((value) => ['a1', 'a2', 'c1'].includes(value))
+    }
+    await until('the log is compacted', isCompacted, 60_000)
+    const records = await finish(await queue.join(limitedTo(2)), has('z'))
+    expect(tries(records).slice(0, 4)).toEqual(['b1#1', 'd1#1', 'a3#1', 'c2#1'])
+  })
+
+  test.concurrent('begins at a time, or at the end', async () => {
+    const queue = await newQueue('4.4', { group: { 'share.auto.offset.reset': 'by_duration:PT1H' } })
+    await queue.send({ value: 'old', timestamp: String(Date.now() - 7_200_000) })
+    await queue.send('recent')
+    expect(await queue.left()).toEqual(['recent#1'])
+
+    const latecomer = await jvms.get('4.4')!.join('unconfigured', [queue.name])
+    let records: Delivery[] = []
+    const gets = async () => (await queue.send('new'), (records = await latecomer.poll()).length > 0)
+    await until('a new group gets records', gets, 60_000)
+    expect(records[0]!.value).toBe('new')
+    await latecomer.close()
+  })
+
+  test.concurrent('goes on after records that were deleted while it had them', async () => {
+    const queue = await newQueue('4.4')
+    await queue.send('a', 'b', 'c')
+    const member = await queue.join()
+    await member.take()
+    // kafkajs deletes only where it has asked for offsets before.
+    await queues.admin.fetchTopicOffsets(queue.name)
+    await queues.admin.deleteTopicRecords({ topic: queue.name, partitions: [{ partition: 0, offset: '2' }] })
+    await member.acknowledge('ACCEPT', 'RELEASE', 'RELEASE')
+    await member.close()
+    expect(await queue.left()).toEqual(['c#2'])
+  })
+})
+
+describe('an unchanged KafkaShareConsumer', () => {
+  const release = (value: string) => (record: Delivery) =>
+    record.value === value && record.deliveryCount === 1 ? 'RELEASE' : 'ACCEPT'
+
+  test.concurrent.each([
+    ['4.3', 'batch_optimized'],
+    ['4.4', 'record_limit']
+  ] as const)('gets one record of a key at a time, in their order (%s, %s)', async (version, mode) => {
+    const queue = await newQueue(version, { group: { 'share.ordering': 'key' }, topic: { 'compression.type': 'lz4' } })
+    await queue.send(...['a1', 'a2', 'b1', 'a3', 'b2', 'c1'].map((value) => ({ key: value[0]!, value })))
+    const member = await queue.join({ 'share.acquire.mode': mode })
+    const polls = await member.work(has('a3'), release('a1'))
+    await member.close()
+    expect(tries(polls[0]!)).toEqual(['a1#1', 'b1#1', 'c1#1'])
+    const ofKey = (key: string) =>
+      polls.map((poll) =>
+        tries(poll)
+          .filter((name) => name.startsWith(key))
+          .join()
+      )
+    expect(ofKey('a').filter(Boolean)).toEqual(['a1#1', 'a1#2', 'a2#1', 'a3#1'])
+    expect(ofKey('b').filter(Boolean)).toEqual(['b1#1', 'b2#1'])
+  })
+
+  test.concurrent('gets a released record again after its backoff', async () => {
+    const group = { 'share.release.backoff.mode': 'fixed', 'share.release.backoff.ms': '2000' }
+    const queue = await newQueue('4.3', { group })
+    await queue.send('again')
+    const [first, second] = await finish(await queue.join(), atLeast(2), release('again'))
+    expect(second).toMatchObject({ value: 'again', deliveryCount: 2 })
+    // The pause varies by 20 %.
+    expect(second!.polledMs - first!.polledMs).toBeGreaterThanOrEqual(1600)
+  })
+
+  test.concurrent('gets a record at its deliver-at, and later ones before it', async () => {
+    const queue = await newQueue('4.3')
+    const member = await queue.join()
+    await queue.send('ready')
+    await member.work(has('ready'))
+    const at = (value: string, ms: number) => ({ value, headers: { 'deliver-at': String(ms) } })
+    const dueMs = Date.now() + 1500
+    await queue.send(at('tomorrow', dueMs + 86_400_000), at('soon', dueMs), 'now')
+    const records = await finish(member, atLeast(2))
+    expect(tries(records).toSorted()).toEqual(['now#1', 'soon#1'])
+    expect(records.find(({ value }) => value === 'soon')!.polledMs).toBeGreaterThanOrEqual(dueMs)
+  })
+
+  test.concurrent('gets the records of an urgent topic first', async () => {
+    const replicaAssignment = [{ partition: 0, replicas: [1, 2, 3] }]
+    const topics = ['normal', 'urgent']
+    await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
+    const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
+    const member = await queue.join(limitedTo(1), topics)
+    // Once it has had a record of each, it has both partitions. The last one it keeps, so it does not fetch meanwhile.
+    for (const topic of topics) await queues.send(topic, 'ready')
+    await member.work(atLeast(2))
+    await queues.send('urgent', 'kept')
+    await member.take()
+    for (const topic of topics) await queues.send(topic, ...numbers(20))
+    await member.acknowledge('ACCEPT')
+    const records = await finish(member, atLeast(20))
+    // One answer in ten begins at the other end.
+    expect(records.filter(({ topic }) => topic === 'normal').length).toBe(2)
+  })
+
+  test.concurrent('leaves dead letters of what it rejects, what reaches the limit, and what has expired', async () => {
+    await queues.createTopic('dlq.jobs', { 'errors.deadletterqueue.group.enable': 'true' })
+    const queue = await newQueue('4.4', {
+      group: {
+        'share.delivery.count.limit': '2',
+        'errors.deadletterqueue.topic.name': 'dlq.jobs',
+        'errors.deadletterqueue.copy.record.enable': 'true'
+      }
+    })
+    await queue.send({ key: 'k', value: 'bad', headers: { trace: '7' } }, 'poison', {
+      value: 'stale',
+      headers: { 'expires-at': '1000' }
+    })
+    const records = await finish(await queue.join(), atLeast(3), ({ value }) =>
+      value === 'bad' ? 'REJECT' : 'RELEASE'
+    )
+    expect(tries(records)).toEqual(['bad#1', 'poison#1', 'poison#2'])
+    const origin = (offset: number, count: number) =>
+      Object.entries({
+        topic: queue.name,
+        partition: 0,
+        offset,
+        group: queue.name,
+        'delivery.count': count,
+        message: ''
+      })
+        .map(([name, value]) => `__dlq.errors.${name}=${value}`)
+        .join()
+    expect((await kcat('dlq.jobs', '%s %k %h', '-c', '3')).toSorted()).toEqual([
+      `bad k trace=7,${origin(0, 1)}Offset rejected by client.`,
+      `poison  ${origin(1, 2)}Offset delivery count exceeded the threshold.`,
+      expect.stringContaining(`stale  expires-at=1000,${origin(2, 0)}`)
+    ])
+  })
+})
+
+test("librdkafka's share consumer accepts, releases and rejects", async () => {
+  const queue = await newQueue('4.4')
+  await queue.send('accept', 'release', 'reject')
+  const script = fileURLToPath(new URL('librdkafka/share_consumer.py', import.meta.url))
+  const { stdout } = await runOk(process.env['GREGOR_PYTHON'] ?? 'python3', [script, cluster.bootstrap, queue.name])
+  expect(JSON.parse(stdout)).toEqual({ tries: ['accept#1', 'release#1', 'reject#1', 'release#2'], errors: [] })
+  expect(await queue.left()).toEqual([])
+})
+
+// The last test: a broker is gone after it.
+test('when the leader dies, what was accepted stays so, and what was held is delivered again', async () => {
+  const topic = 'failover'
+  await queues.admin.createTopics({ topics: [{ topic, replicaAssignment: [{ partition: 0, replicas: [2, 3, 1] }] }] })
+  await queues.send(topic, 'accepted', 'released', 'held')
+  const holdTheLast = async (version: KafkaVersion) => {
+    await queues.configureGroup(version)
+    const member = await jvms.get(version)!.join(version, [topic])
+    await member.take()
+    await member.acknowledge('ACCEPT', 'RELEASE')
+    expect(await member.commitSync()).toEqual(['ok'])
+    return member
+  }
+  const members = await Promise.all(kafkaVersions.map(holdTheLast))
+  await killBroker(cluster, 2)
+  for (const member of members) {
+    await member.acknowledge('ACCEPT')
+    expect(await member.commitSync()).not.toEqual(['ok'])
+    // Only what ends a lock is saved, so the delivery that was under way does not count.
+    expect(tries(await finish(member, atLeast(2)))).toEqual(['released#2', 'held#1'])
+  }
+})

@@ -1,0 +1,136 @@
+import { type KafkaVersion, startJava } from './java.ts'
+import type { Program } from './program.ts'
+import { until } from './until.ts'
+
+export type AcknowledgeType = 'ACCEPT' | 'RELEASE' | 'REJECT' | 'RENEW'
+
+export interface Delivery {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly value: string
+  readonly deliveryCount: number
+  /** When the member had it, by the wall clock. */
+  readonly polledMs: number
+}
+
+type Call = <Result = void>(method: string, parameters?: object) => Promise<Result>
+
+const WAIT_MS_MAX = 60_000
+
+/** A KafkaShareConsumer. */
+export class ShareMember {
+  readonly #call: Call
+
+  constructor(call: Call) {
+    this.#call = call
+  }
+
+  /** One poll, which may bring nothing. */
+  poll(): Promise<Delivery[]> {
+    return this.#call('poll')
+  }
+
+  /** Polls until there are records. */
+  async take(): Promise<Delivery[]> {
+    let records: Delivery[] = []
+    await until('a member gets records', async () => (records = await this.poll()).length > 0, WAIT_MS_MAX)
+    return records
+  }
+
+  /** Types for the records of the last poll, in their order, from the first one that has none. */
+  acknowledge(...types: readonly AcknowledgeType[]): Promise<void> {
+    return this.#call('acknowledge', { types })
+  }
+
+  /** For each partition `ok`, or the name of an exception. */
+  commitSync(): Promise<string[]> {
+    return this.#call('commitSync')
+  }
+
+  commitAsync(): Promise<void> {
+    return this.#call('commitAsync')
+  }
+
+  /** What the callback for acknowledgements was told so far, by offset. */
+  outcomes(): Promise<Record<number, string>> {
+    return this.#call('outcomes')
+  }
+
+  lockTimeoutMs(): Promise<number | null> {
+    return this.#call('lockTimeoutMs')
+  }
+
+  close(): Promise<void> {
+    return this.#call('close')
+  }
+
+  /** Polls, acknowledges and commits until `done`. Resolves with the records of each poll that brought some. */
+  async work(
+    done: (records: readonly Delivery[]) => boolean,
+    decide: (record: Delivery) => AcknowledgeType = () => 'ACCEPT'
+  ): Promise<Delivery[][]> {
+    const polls: Delivery[][] = []
+    const step = async () => {
+      const records = await this.poll()
+      if (records.length > 0) {
+        polls.push(records)
+        await this.acknowledge(...records.map(decide))
+        await this.commitSync()
+      }
+      return done(polls.flat())
+    }
+    await until('a member has done its work', step, WAIT_MS_MAX).catch((cause: unknown) => {
+      throw new Error(`${String(cause)}, after ${tries(polls.flat()).join(' ')}`, { cause })
+    })
+    return polls
+  }
+}
+
+/** Each as its value and delivery count: `a#1`. */
+export const tries = (records: readonly Delivery[]): string[] =>
+  records.map(({ value, deliveryCount }) => `${value}#${deliveryCount}`)
+
+/** One JVM with any number of share consumers (test/interop/java/ShareMembers.java). Call `compileJava` first. */
+export class ShareMembers {
+  readonly #jvm: Program
+  readonly #bootstrap: string
+  readonly #answers = new Map<number, { readonly result: unknown; readonly error?: string }>()
+  #calls = 0
+  #members = 0
+
+  constructor(bootstrap: string, version: KafkaVersion) {
+    this.#bootstrap = bootstrap
+    this.#jvm = startJava('ShareMembers', [], version)
+  }
+
+  /** A member that acknowledges explicitly, unless its `config` says otherwise. It joins with its first poll. */
+  async join(group: string, topics: readonly string[], config: object = {}): Promise<ShareMember> {
+    const member = this.#members++
+    const call: Call = (method, parameters) => this.#call({ member, method, ...parameters })
+    const usual = { 'bootstrap.servers': this.#bootstrap, 'group.id': group, 'share.acknowledgement.mode': 'explicit' }
+    await call('join', { topics, config: { ...usual, ...config } })
+    return new ShareMember(call)
+  }
+
+  kill(): Promise<void> {
+    return this.#jvm.kill()
+  }
+
+  async #call<Result>(call: object): Promise<Result> {
+    const id = this.#calls++
+    this.#jvm.tell(JSON.stringify({ id, ...call }))
+    const { result, error } = await until(`${JSON.stringify(call)} is answered`, () => this.#answerTo(id), 90_000)
+    if (error !== undefined) throw new Error(error)
+    return result as Result
+  }
+
+  #answerTo(id: number) {
+    if (!this.#jvm.running) throw new Error(`the JVM has ended:\n${this.#jvm.errors.join('\n')}`)
+    for (const line of this.#jvm.lines.slice(this.#answers.size)) {
+      const answer = JSON.parse(line) as { id: number; result: unknown }
+      this.#answers.set(answer.id, answer)
+    }
+    return this.#answers.get(id)
+  }
+}
