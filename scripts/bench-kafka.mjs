@@ -1,14 +1,15 @@
 // `npm run bench -- kafka`: three brokers of Apache Kafka and three of Gregor on this machine, with the same settings and the same
 // clients, in turn. It prints the table of docs/performance.md. It needs what the interop suite needs:
 //   eval "$(scripts/install-interop.sh)"
-//   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack]
+//   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack,share]
 import { parseArgs } from 'node:util'
-import { lifeOfCluster, loads, warmUp } from './bench/kafka/scenarios.mjs'
+import { useKafka44 } from './bench/kafka/clients.mjs'
+import { lifeOfCluster, loads, shareLoad, warmUp, warmUpShare } from './bench/kafka/scenarios.mjs'
 import { systems } from './bench/kafka/systems.mjs'
 import { Table } from './bench/kafka/table.mjs'
 import { machine } from './bench/machine.mjs'
 
-const all = ['start', 'failover', ...Object.keys(loads)]
+const all = ['start', 'failover', ...Object.keys(loads), 'share']
 const { values } = parseArgs({
   options: { rounds: { type: 'string', default: '5' }, only: { type: 'string', default: all.join() } }
 })
@@ -24,13 +25,11 @@ if (wanted.includes('start') || wanted.includes('failover')) {
     for (const name of order) table.add(name, await lifeOfCluster(systems[name], wanted.includes('failover')))
   })
 }
+if (wanted.includes('share')) await measureShareGroups()
 console.log(`${table.text()}\n\n${JSON.stringify(machine())}`)
 
-/** The clusters run all the time, so that their compilers stay warm. One of them has load at a time. */
-async function measureLoads() {
-  const clusters = {}
-  try {
-    for (const [name, start] of Object.entries(systems)) clusters[name] = await start()
+function measureLoads() {
+  return withClusters(Object.keys(systems), async (clusters) => {
     await warmUp(clusters, wantedLoads)
     await inRounds(async (order) => {
       for (const { measure, ceiling } of wantedLoads) {
@@ -40,6 +39,25 @@ async function measureLoads() {
       for (const name of order)
         table.add(name, { 'memory of a broker after load, MB': await clusters[name].memoryMb() })
     })
+  })
+}
+
+function measureShareGroups() {
+  useKafka44()
+  return withClusters(['kafka', 'gregor'], async (clusters) => {
+    await warmUpShare(clusters)
+    await inRounds(async (order) => {
+      for (const name of order) table.add(name, await shareLoad.measure(clusters[name]))
+    })
+  })
+}
+
+/** The clusters run all the time, so that their compilers stay warm. One of them has load at a time. */
+async function withClusters(names, measure) {
+  const clusters = {}
+  try {
+    for (const name of names) clusters[name] = await systems[name]()
+    await measure(clusters)
   } finally {
     await Promise.all(Object.values(clusters).map((cluster) => cluster.discard()))
   }

@@ -15,7 +15,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
  * Starts brokers (three) with a folder and ports of their own, and waits until they are ready. With `profileFolder` each writes a
  * CPU profile when it ends; `settings` are added to its configs; `onLine` gets the id of a broker and a line that it logs.
  * `command` is the `gregor` command of another build, `node` another Node to run it. `prepare` gets the layout and each broker
- * before the start. Unless it `waits`, the brokers need no admin port.
+ * before the start. Unless it `waits`, the brokers need no admin port. `imports` are files of this folder that they load first.
  */
 export async function startCluster({
   brokers: count = 3,
@@ -25,7 +25,8 @@ export async function startCluster({
   command,
   node,
   prepare = async () => {},
-  waits = true
+  waits = true,
+  imports = profileFolder === undefined ? [] : ['profile.mjs']
 } = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const given = await freePorts(count * 3)
@@ -39,10 +40,10 @@ export async function startCluster({
   }))
   const environment = {
     ...(node !== undefined && { GREGOR_NODE: node }),
-    ...(profileFolder !== undefined && {
-      NODE_OPTIONS: `--import ${new URL('./profile.mjs', import.meta.url)}`,
-      PROFILE_FOLDER: profileFolder
-    })
+    ...(imports.length > 0 && {
+      NODE_OPTIONS: imports.map((file) => `--import ${new URL(file, import.meta.url)}`).join(' ')
+    }),
+    ...(profileFolder !== undefined && { PROFILE_FOLDER: profileFolder })
   }
   const layout = { host, folder, brokers }
   await Promise.all(brokers.map((broker) => prepare(layout, broker)))
@@ -87,6 +88,7 @@ export async function startCluster({
     cpuSecondsEach: async () => (await usages()).map((usage) => usage.cpuSeconds),
     /** Megabytes of memory of a broker, the mean. */
     memoryMb: async () => sum((await usages()).map((usage) => usage.residentBytes)) / count / 1e6,
+    signal: (id, signal) => cluster.process(id).signal(signal),
     /** Stops one broker. */
     endOne: async (id, signal = 'SIGTERM') => {
       const process = cluster.process(id)

@@ -14,6 +14,11 @@ function installed(variable) {
   return path
 }
 
+/** From now on, brokers and tools are those of Kafka 4.4. */
+export function useKafka44() {
+  process.env.KAFKA_HOME = fileURLToPath(new URL('../../../.tmp/kafka-4.4', import.meta.url))
+}
+
 /** Resolves with the last line that a program prints. */
 export async function run(program, ...args) {
   const { stdout } = await promisify(execFile)(program, args.map(String), { timeout: CLIENT_MS_MAX })
@@ -45,6 +50,15 @@ export async function consume(cluster, { topic, records }) {
   ]
   const columns = (await run(kafkaScript, 'run', 'org.apache.kafka.tools.ConsumerPerformance', ...load)).split(', ')
   return { records: Number(columns[4]), perSecond: Number(columns[9]) }
+}
+
+/** kafka-share-consumer-perf-test, whose members accept all that they get. */
+export async function shareConsume(cluster, { topic, records, group, members }) {
+  const load = ['--topic', topic, '--group', group, '--num-records', records, '--threads', members]
+  const settings = ['--bootstrap-server', bootstrapOf(cluster), '--timeout', 60_000]
+  const line = await run(kafkaScript, 'run', 'org.apache.kafka.tools.ShareConsumerPerformance', ...load, ...settings)
+  const columns = line.split(', ')
+  return { records: Number(columns[5]), perSecond: Number(columns[4]) }
 }
 
 /** librdkafka, which sends each record when the one before it is acknowledged. */

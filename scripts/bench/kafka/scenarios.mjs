@@ -2,8 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { eventually } from '../eventually.mjs'
 import { writeOne } from '../first-record.mjs'
 import { costOf } from '../measured.mjs'
+import { createShareGroup } from '../share-group.mjs'
 import { createTopic } from '../topics.mjs'
-import { consume, oneInFlight, produce } from './clients.mjs'
+import { consume, oneInFlight, produce, shareConsume } from './clients.mjs'
 
 const IDLE_MS = 5000
 const small = { topic: 'small', records: 1_000_000, recordBytes: 100 }
@@ -12,6 +13,7 @@ const steady = { topic: 'steady', records: 300_000, recordBytes: 100, rate: 20_0
 const single = { topic: 'single', records: 2000 }
 /** What `warmUp` writes, and what is read. */
 const stored = { ...small, records: 3_000_000 }
+const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
 /** `measure` resolves with figures by their names. It gets the result of `ceiling` on brokers that store nothing. */
 export const loads = {
@@ -33,6 +35,18 @@ export const loads = {
     measure: async (cluster) => {
       const { p50Micros, p99Micros } = await oneInFlight(cluster, single)
       return { 'one record in flight: p50, µs': p50Micros, 'one record in flight: p99, µs': p99Micros }
+    }
+  }
+}
+
+/** One share group reads 64 partitions. It is a new one each time. */
+export const shareLoad = {
+  measure: async (cluster) => {
+    const group = await createShareGroup(cluster, { name: jobs.topic, partitions: jobs.partitions })
+    const { perSecond, cpuMicros } = await withCost(shareConsume, cluster, { ...jobs, group })
+    return {
+      'share group, Kafka 4.4: records per second': perSecond,
+      'share group, Kafka 4.4: CPU time, µs per record': cpuMicros
     }
   }
 }
@@ -65,6 +79,15 @@ export async function warmUp({ kafka, gregor }, wanted) {
     await produce(cluster, stored)
     // The first consumer has the topic of offsets created.
     if (wanted.includes(loads.consume)) await consume(cluster, small)
+  }
+}
+
+/** The same for `shareLoad`. */
+export async function warmUpShare({ kafka, gregor }) {
+  for (const cluster of [kafka, gregor]) {
+    await eventually(() => createTopic(cluster, { name: jobs.topic, partitions: jobs.partitions }))
+    await produce(cluster, jobs)
+    await shareLoad.measure(cluster)
   }
 }
 

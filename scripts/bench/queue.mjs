@@ -1,0 +1,80 @@
+import { buildRecordBatch } from '../../packages/protocol/dist/index.js'
+import { startCluster } from './cluster.mjs'
+import { withConnection } from './connection.mjs'
+import { runDelayed } from './delayed.mjs'
+import { costOf } from './measured.mjs'
+import { encodeProduce, sendProduce } from './produce.mjs'
+import { createShareGroup, openShareSession } from './share-group.mjs'
+import { createTopic } from './topics.mjs'
+
+const PARTITIONS = 64
+const MEMBERS = 4
+/** The topic has as many records as this rate gets through in the given time. */
+const RECORDS_PER_SECOND = 100_000
+/** With 100 B each, they fill a batch of 16 KiB. */
+const RECORDS_PER_BATCH = 125
+/** Of each partition. They take turns. */
+const KEYS = 1000
+
+/** Records a second through one share group, with and without order by key; and what records cost that wait for their time. */
+export async function runQueue({ seconds, profileFolder }) {
+  const cluster = await startCluster({ profileFolder })
+  const figures = {}
+  try {
+    const topic = await createTopic(cluster, { name: 'jobs', partitions: PARTITIONS })
+    const records = await fill(topic, Math.ceil((seconds * RECORDS_PER_SECOND) / PARTITIONS / RECORDS_PER_BATCH))
+    for (const [name, configs] of Object.entries({
+      'a share group': {},
+      'in order by key': { 'share.ordering': 'key' }
+    })) {
+      // The first group has the brokers compile their hot paths.
+      await drain(topic, await createShareGroup(cluster, topic, configs), records / 4)
+      const groupId = await createShareGroup(cluster, topic, configs)
+      figures[name] = await costOf(cluster, () => drain(topic, groupId, records))
+    }
+  } finally {
+    await cluster.stop()
+  }
+  return { ...figures, '100,000 delayed records': await runDelayed({ seconds }) }
+}
+
+/** Writes so many batches to each partition. Resolves with the number of records. */
+async function fill({ topicId, byLeader }, batchesEach) {
+  const batches = Array.from({ length: KEYS / RECORDS_PER_BATCH }, (_, index) => batchFrom(index * RECORDS_PER_BATCH))
+  const fillLeader = ([port, partitions]) =>
+    withConnection(port, async (connection) => {
+      for (let sent = 0; sent < batchesEach; sent++) {
+        const partitionData = partitions.map((index) => ({ index, records: batches[sent % batches.length] }))
+        await sendProduce(connection, encodeProduce(topicId, partitionData))
+      }
+    })
+  await Promise.all(Array.from(byLeader, fillLeader))
+  return batchesEach * RECORDS_PER_BATCH * PARTITIONS
+}
+
+function batchFrom(firstKey) {
+  const record = { value: Buffer.alloc(100, 'job'), timestamp: Date.now() }
+  const keyOf = (index) => Buffer.from(`customer-${firstKey + index}`)
+  return buildRecordBatch({
+    records: Array.from({ length: RECORDS_PER_BATCH }, (_, index) => ({ ...record, key: keyOf(index) }))
+  })
+}
+
+/** Members, each with its part of every leader's partitions, accept at least so many records. Resolves with their number. */
+async function drain({ topicId, byLeader }, groupId, records) {
+  let acquired = 0
+  const work = async (port, partitions) => {
+    const session = await openShareSession(port, { groupId, topicId, partitions })
+    while (acquired < records) {
+      const more = await session.fetch()
+      acquired += more
+    }
+    await session.close()
+  }
+  const partOf = (partitions, member) => partitions.filter((_, index) => index % MEMBERS === member)
+  const workers = Array.from(byLeader).flatMap(([port, partitions]) =>
+    Array.from({ length: MEMBERS }, (_, member) => work(port, partOf(partitions, member)))
+  )
+  await Promise.all(workers)
+  return acquired
+}

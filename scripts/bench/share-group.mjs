@@ -1,0 +1,81 @@
+import { randomUUID } from 'node:crypto'
+import { AlterShareGroupOffsetsApi } from '../../packages/protocol/dist/messages/alter-share-group-offsets.js'
+import { DescribeConfigsApi } from '../../packages/protocol/dist/messages/describe-configs.js'
+import { FindCoordinatorApi } from '../../packages/protocol/dist/messages/find-coordinator.js'
+import { IncrementalAlterConfigsApi } from '../../packages/protocol/dist/messages/incremental-alter-configs.js'
+import { ShareFetchApi } from '../../packages/protocol/dist/messages/share-fetch.js'
+import { openConnection, withConnection } from './connection.mjs'
+import { eventually } from './eventually.mjs'
+
+const GROUP_RESOURCE = 32
+const ACCEPT = 1
+const FINAL_EPOCH = -1
+/** The default of Java's `max.poll.records`. */
+const RECORDS_PER_FETCH = 500
+
+/** Creates a share group that begins at the start of a topic, so that the time of a measurement does not include that. */
+export async function createShareGroup({ ports }, topic, configs = {}) {
+  const groupId = `workers-${randomUUID()}`
+  if (Object.keys(configs).length > 0) await configure(ports, groupId, configs)
+  const partitions = Array.from({ length: topic.partitions }, (_, partitionIndex) => ({
+    partitionIndex,
+    startOffset: 0
+  }))
+  await eventually(async () => {
+    const found = await ask(ports[0], FindCoordinatorApi, 4, { coordinatorKeys: [groupId] })
+    const request = { groupId, topics: [{ topicName: topic.name, partitions }] }
+    const answer = await ask(found.coordinators[0].port, AlterShareGroupOffsetsApi, 0, request)
+    return answer.errorCode === 0 && answer.responses[0].partitions.every(({ errorCode }) => errorCode === 0)
+  })
+  return groupId
+}
+
+const ask = (port, ...request) => withConnection(port, (connection) => connection.request(...request))
+
+async function configure(ports, resourceName, wanted) {
+  const resource = { resourceType: GROUP_RESOURCE, resourceName }
+  const configs = Object.entries(wanted).map(([name, value]) => ({ name, value, configOperation: 0 }))
+  await ask(ports[0], IncrementalAlterConfigsApi, 1, { resources: [{ ...resource, configs }], validateOnly: false })
+  const resources = [{ ...resource, configurationKeys: Object.keys(wanted) }]
+  for (const port of ports) {
+    await eventually(async () => {
+      const { results } = await ask(port, DescribeConfigsApi, 4, { resources })
+      return results[0].configs.every(({ name, value }) => wanted[name] === value)
+    })
+  }
+}
+
+/**
+ * A member's session with a leader, which reads no records and accepts all with its next fetch. It sends no heartbeats: leaders do
+ * not ask who is a member.
+ */
+export async function openShareSession(port, { groupId, topicId, partitions }) {
+  const connection = await openConnection(port)
+  const limits = { minBytes: 1, maxBytes: 50 << 20, maxRecords: RECORDS_PER_FETCH, batchSize: RECORDS_PER_FETCH }
+  const usual = { groupId, memberId: randomUUID(), forgottenTopicsData: [], ...limits }
+  let epoch = 0
+  let named = partitions.map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] }))
+  const fetch = async (shareSessionEpoch, maxWaitMs) => {
+    const topics = named.length === 0 ? [] : [{ topicId, partitions: named }]
+    const answer = await connection.request(ShareFetchApi, 2, { ...usual, shareSessionEpoch, maxWaitMs, topics })
+    const answered = answer.responses[0]?.partitions ?? []
+    const refusal =
+      answer.errorCode || answered.map((each) => each.errorCode || each.acknowledgeErrorCode).find(Boolean)
+    if (refusal) throw new Error(`a share fetch was refused: ${refusal}`)
+    named = answered.filter(({ acquiredRecords }) => acquiredRecords.length > 0).map(accepted)
+    return named.flatMap(({ acknowledgementBatches }) => acknowledgementBatches).reduce(addLength, 0)
+  }
+  return {
+    /** Resolves with the number of records that it acquired. */
+    fetch: (maxWaitMs = 100) => fetch(epoch++, maxWaitMs),
+    /** Accepts the last records. */
+    close: () => fetch(FINAL_EPOCH, 0).finally(connection.close)
+  }
+}
+
+const accepted = ({ partitionIndex, acquiredRecords }) => ({
+  partitionIndex,
+  acknowledgementBatches: acquiredRecords.map((range) => ({ ...range, acknowledgeTypes: [ACCEPT] }))
+})
+
+const addLength = (sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1
