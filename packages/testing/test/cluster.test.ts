@@ -2,6 +2,9 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { Kafka } from 'kafkajs'
 import { ErrorCode } from '@gregor/protocol'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
+import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
+import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import { kafkaClient, withAdmin } from '../../../test/support/kafka.ts'
 import { rawClient } from '../../../test/support/raw-client.ts'
 import { until } from '../../../test/support/until.ts'
@@ -173,6 +176,24 @@ describe('a cluster in this process', () => {
 })
 
 describe('createCluster', () => {
+  test('one broker is enough for a share group, which clear removes with its silent members', async () => {
+    const single = await createCluster({ topics: { jobs: { partitions: 2 } } })
+    const client = await rawClient(Number(single.bootstrapServers.split(':')[1]))
+    try {
+      const join = { groupId: 'workers', memberId: 'one', memberEpoch: 0, subscribedTopicNames: ['jobs'] }
+      await until('the member has partitions', async () => {
+        await client.request(FindCoordinatorApi, 4, { coordinatorKeys: ['workers'] })
+        const { assignment } = await client.request(ShareGroupHeartbeatApi, 1, join)
+        return assignment?.topicPartitions[0]?.partitions.length === 2
+      })
+      await single.clear()
+      expect((await client.request(ListGroupsApi, 5, {})).groups).toEqual([])
+    } finally {
+      client.close()
+      await single.stop()
+    }
+  })
+
   test('takes configs with their types, for all brokers or for each', async () => {
     const racks = await createCluster({ brokers: 2, config: (id) => ({ 'broker.rack': `rack-${id}` }) })
     try {
