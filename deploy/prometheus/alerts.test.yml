@@ -108,3 +108,41 @@ tests:
               summary: 'An open transaction holds back t-0'
               description: 'Consumers with read_committed have received no newer records for 15 minutes.'
               runbook_url: docs/runbooks/transaction-hangs.md
+
+  - name: workers that hold all their locks are no stall, a full window is
+    interval: 1m
+    input_series:
+      - series: 'gregor_share_stalled_partitions{job="gregor", instance="a:9644", group="mail", topic="jobs", reason="locks"}'
+        values: '4x15'
+      - series: 'gregor_share_stalled_partitions{job="gregor", instance="a:9644", group="mail", topic="jobs", reason="waiting-records"}'
+        values: '2x15'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: GregorQueueStalled
+      - eval_time: 11m
+        alertname: GregorQueueStalled
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gregor, group: mail, topic: jobs, reason: waiting-records }
+            exp_annotations:
+              summary: 'Share group mail gets no new records from 2 partitions of jobs'
+              description: 'The reason is "waiting-records". More workers do not help.'
+              runbook_url: docs/runbooks/queue-stalled.md
+
+  - name: dead letters that are written raise no alert, one that is dropped does
+    interval: 1m
+    input_series:
+      - series: 'gregor_share_dead_letters_total{job="gregor", instance="a:9644", group="mail", topic="jobs", outcome="written"}'
+        values: '0+5x6'
+      - series: 'gregor_share_dead_letters_total{job="gregor", instance="a:9644", group="mail", topic="jobs", outcome="dropped"}'
+        values: '0 0 0 0 1 1 1'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: GregorDeadLettersDropped
+      - eval_time: 5m
+        alertname: GregorDeadLettersDropped
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gregor, group: mail, topic: jobs }
+            exp_annotations:
+              summary: 'Share group mail drops the dead letters of jobs'
+              description: 'Its dead-letter topic does not take them. The log of the broker says what to set.'
+              runbook_url: docs/runbooks/dead-letters-dropped.md

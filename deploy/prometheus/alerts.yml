@@ -252,6 +252,35 @@ groups:
           description: 'The load may be unbalanced.'
           runbook_url: docs/runbooks/preferred-leaders.md
 
+  - name: queues
+    rules:
+      - alert: GregorDeadLettersDropped
+        expr: >-
+          sum by (job, group, topic) (increase(gregor_share_dead_letters_total{job="gregor",outcome="dropped"}[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Share group {{ $labels.group }} drops the dead letters of {{ $labels.topic }}'
+          description: 'Its dead-letter topic does not take them. The log of the broker says what to set.'
+          runbook_url: docs/runbooks/dead-letters-dropped.md
+
+      - alert: GregorQueueStalled
+        expr: sum by (job, group, topic, reason) (gregor_share_stalled_partitions{job="gregor",reason!="locks"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Share group {{ $labels.group }} gets no new records from {{ $value }} partitions of {{ $labels.topic }}'
+          description: 'The reason is "{{ $labels.reason }}". More workers do not help.'
+          runbook_url: docs/runbooks/queue-stalled.md
+
+      - alert: GregorQueueExpires
+        expr: max by (job, group) (gregor_share_retention_used_ratio{job="gregor"}) > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A record of share group {{ $labels.group }} has waited for {{ $value | humanizePercentage }} of retention.ms'
+          description: 'Retention does not wait for queues: a record that it deletes is never delivered.'
+          runbook_url: docs/runbooks/queue-expires.md
+
   - name: certificates
     rules:
       - alert: GregorCertificateExpires

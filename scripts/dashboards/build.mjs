@@ -10,6 +10,9 @@ export const of = (metric, more = '') => `${metric}{job=~"$job",instance=~"$inst
 /** The rate of a counter over what Grafana thinks right for the zoom. */
 export const rate = (metric, more) => `rate(${of(metric, more)}[$__rate_interval])`
 
+/** The 99th percentile of a histogram, over all chosen brokers. */
+export const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
+
 /** One number, with the values from which on it is orange and red; `low` = below which it is red. */
 export const stat = (title, expression, { unit = 'none', warn, alarm, low, about } = {}) => ({
   kind: 'stat',

@@ -1,10 +1,9 @@
-import { dashboard, graph, of, rate, row, stat } from './build.mjs'
+import { dashboard, graph, of, p99, rate, row, stat } from './build.mjs'
 
 const total = (metric) => `sum(${of(metric)})`
 const states = ['empty', 'stable', 'preparingrebalance', 'completingrebalance']
 const manager = 'kafka_coordinator_group_groupmetadatamanager_numgroups'
 const coordinator = 'kafka_server_group_coordinator_metrics'
-const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
 
 export const group = dashboard({
   name: 'group',

@@ -1,5 +1,8 @@
 // Brokers of the first release and of this version form one cluster while it is upgraded, and while it goes back.
 import { gregorVersion, shareVersion } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
+import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -20,6 +23,7 @@ let cluster: TestCluster
 let load: Load | undefined
 afterEach(async () => {
   await load?.stop()
+  load = undefined
   await cluster?.dispose()
 }, 60_000)
 
@@ -106,4 +110,50 @@ upgrading(
     expect(offsets[0]!.partitions.find(({ partition }) => partition === 0)!.offset).toBe('7')
   },
   400_000
+)
+
+upgrading(
+  'share groups are off after an upgrade, and outlast the way back',
+  async () => {
+    const old = await firstRelease()
+    commands.set(1, old)
+    const settings = { 'offsets.topic.num.partitions': '1' }
+    cluster = await startTestCluster({ brokers: 1, settings, commandOf: (id) => commands.get(id) })
+    const port = cluster.layout.brokers[0]!.kafkaPort
+    const kafka = kafkaClient(cluster.bootstrap)
+    await withAdmin(kafka, async (admin) => {
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] })
+      await admin.setOffsets({ groupId: group, topic, partitions: [{ partition: 0, offset: '7' }] })
+    })
+    const run = async (command: string | undefined): Promise<void> => {
+      await restart(1, command)
+      await cluster.ready(60_000)
+      const offsets = await withAdmin(kafka, (admin) => admin.fetchOffsets({ groupId: group, topics: [topic] }))
+      expect(offsets[0]!.partitions[0]!.offset).toBe('7')
+    }
+
+    await run(undefined)
+    let client = await rawClient(port)
+    const start = {
+      groupId: 'workers',
+      topics: [{ topicName: topic, partitions: [{ partitionIndex: 0, startOffset: 3 }] }]
+    }
+    expect((await client.request(AlterShareGroupOffsetsApi, 0, start)).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+    expect(await setLevel(1, 2, shareVersion)).toBeNull()
+    const { responses } = await client.request(AlterShareGroupOffsetsApi, 0, start)
+    expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.NONE }] }])
+    expect(await setLevel(1, 0, shareVersion)).toBeNull()
+    client.close()
+
+    await run(old)
+    await run(undefined)
+    expect(await setLevel(1, 2, shareVersion)).toBeNull()
+    client = await rawClient(port)
+    const { groups } = await client.request(DescribeShareGroupOffsetsApi, 1, {
+      groups: [{ groupId: 'workers', topics: null }]
+    })
+    client.close()
+    expect(groups).toMatchObject([{ topics: [{ topicName: topic, partitions: [{ startOffset: 3 }] }] }])
+  },
+  180_000
 )

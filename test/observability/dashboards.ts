@@ -20,6 +20,7 @@ const choices: readonly (readonly [string, string])[] = [
   ['$__rate_interval', '15s'],
   ['$job', 'gregor'],
   ['$instance', '.*'],
+  ['$group', '.*'],
   ['$topic', '.*']
 ]
 

@@ -1,10 +1,13 @@
 // What an operator watches: a real Prometheus on three live brokers, by the files of deploy/.
+import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
+import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { join } from 'node:path'
 import type { Kafka } from 'kafkajs'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { startLoad, type Load } from '../support/load.ts'
+import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { until } from '../support/until.ts'
 import { queriesOf, readDashboards } from './dashboards.ts'
@@ -17,6 +20,7 @@ const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_th
 let cluster: TestCluster
 let prometheus: TestPrometheus
 let load: Load
+let clients: readonly RawClient[] = []
 beforeAll(async () => {
   cluster = await startTestCluster({
     settings: {
@@ -26,6 +30,7 @@ beforeAll(async () => {
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.replication.factor': '3',
       'transaction.state.log.num.partitions': '3',
+      'share.coordinator.state.topic.num.partitions': '3',
       'log.dir.reserved.bytes': '1'
     }
   })
@@ -37,8 +42,11 @@ beforeAll(async () => {
   load = startLoad(kafka, cluster.layout, topic)
   await oneTransaction(kafka)
   await oneGroup(kafka)
+  clients = await Promise.all(cluster.layout.brokers.map(({ kafkaPort }) => rawClient(kafkaPort)))
+  await oneQueue()
 }, 120_000)
 afterAll(async () => {
+  for (const client of clients) client.close()
   await load?.stop()
   await prometheus?.dispose()
   await cluster?.dispose()
@@ -66,6 +74,39 @@ async function oneGroup(kafka: Kafka): Promise<void> {
     return true
   })
   await consumer.disconnect()
+}
+
+/** Makes a share group that begins at offset 0 of a topic's first partition. Resolves with the id of the topic. */
+async function shareGroup(groupId: string, topicName: string): Promise<string> {
+  const request = { groupId, topics: [{ topicName, partitions: [{ partitionIndex: 0, startOffset: 0 }] }] }
+  let topicId: string | undefined
+  await until('the coordinator makes the group', async () => {
+    const answers = await Promise.all(clients.map((client) => client.request(AlterShareGroupOffsetsApi, 0, request)))
+    topicId = answers
+      .flatMap(({ responses }) => responses)
+      .find(({ partitions }) => partitions[0]?.errorCode === 0)?.topicId
+    return topicId !== undefined
+  })
+  return topicId!
+}
+
+/** A share group whose member gets a record, and keeps its session. */
+async function oneQueue(): Promise<void> {
+  const topicId = await shareGroup('workers', topic)
+  const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }]
+  const sizes = { maxWaitMs: 100, minBytes: 1, maxRecords: 1, batchSize: 1 }
+  const request = {
+    groupId: 'workers',
+    memberId: 'worker',
+    shareSessionEpoch: 0,
+    ...sizes,
+    topics,
+    forgottenTopicsData: []
+  }
+  await until('the leader delivers a record', async () => {
+    const answers = await Promise.all(clients.map((client) => client.request(ShareFetchApi, 2, request)))
+    return answers.some(({ responses }) => responses[0]?.partitions[0]?.acquiredRecords.length)
+  })
 }
 
 describe('promtool says', () => {
@@ -128,6 +169,27 @@ describe('while all is well', () => {
     )
     expect(Number(stages!.value[1])).toBeCloseTo(1, 2)
   })
+})
+
+test('a queue without workers raises an alert when its records get old, also after the first are deleted', async () => {
+  const kafka = kafkaClient(cluster.bootstrap)
+  const configEntries = [{ name: 'retention.ms', value: '36000000' }]
+  await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'old', numPartitions: 1, configEntries }] }))
+  const producer = kafka.producer()
+  await producer.connect()
+  const timestamp = String(Date.now() - 9 * 3_600_000)
+  await producer.send({ topic: 'old', messages: ['deleted', 'waits'].map((value) => ({ value, timestamp })) })
+  await producer.disconnect()
+  await withAdmin(kafka, async (admin) => {
+    // KafkaJS finds the leader only of topics that it has looked up.
+    await admin.fetchTopicMetadata({ topics: ['old'] })
+    await admin.deleteTopicRecords({ topic: 'old', partitions: [{ partition: 0, offset: '1' }] })
+  })
+  await shareGroup('idle', 'old')
+  const raised = async () =>
+    (await prometheus.alerts()).flatMap(({ name, labels }) => (name === 'GregorQueueExpires' ? labels['group'] : []))
+  await until('the alert is raised', async () => (await raised()).length > 0)
+  expect(await raised()).toEqual(['idle'])
 })
 
 describe('when a broker is killed', () => {

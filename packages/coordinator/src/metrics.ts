@@ -103,6 +103,12 @@ export const groupCoordinatorMetrics = defineMetrics({
     help: 'Age of the oldest batch that a group is not done with, as of the previous scrape.',
     labels: ['group']
   },
+  retentionUsed: {
+    name: 'gregor_share_retention_used_ratio',
+    type: 'gauge',
+    help: "Age of the oldest batch that a share group is not done with, divided by its topic's retention.ms, as of the previous scrape. From 1 on, records may be deleted undelivered.",
+    labels: ['group']
+  },
   lagGroupsLeftOut: {
     name: 'gregor_group_lag_groups_left_out',
     type: 'gauge',

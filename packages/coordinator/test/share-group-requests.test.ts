@@ -13,6 +13,7 @@ const lag: LagPorts = {
   leaderOf: (_topic, partition) => (partition === 1 ? 2 : 1),
   ends: endsAt,
   stableEnds: endsAt,
+  retentionMs: () => Infinity,
   timestampAt: () => Promise.resolve(0)
 }
 

@@ -38,6 +38,9 @@ export const conditions = {
   'fetch-fails': critical('Stop this broker with SIGTERM, so that other replicas lead.', { forMs: 4 * minuteMs }),
   'broker-down': critical('Start it if its process has ended. Its log tells why it ended.'),
   'broker-fenced': critical('Start it. If it runs, check the network between it and the active controller.'),
+  'queue-expires': warning('Raise `retention.ms` of its topics, and start more workers.'),
+  'dead-letters-dropped': warning('The log of the broker names the group, and says what to set.'),
+  'queue-stalled': warning('`gregor why --group GROUP` says what its records wait for.', { forMs: minuteMs }),
   'group-behind': warning('Check that its consumers run and commit. Add consumers if they cannot keep up.', {
     runbook: null
   }),

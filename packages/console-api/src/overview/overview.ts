@@ -9,6 +9,7 @@ import { trendsOf } from './charts.ts'
 import { checkBrokers } from './check-brokers.ts'
 import { checkDisks } from './check-disks.ts'
 import { checkPartitions } from './check-partitions.ts'
+import { checkQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
 import { checkVitals } from './check-vitals.ts'
 import { checkClients } from './client-watch.ts'
@@ -35,6 +36,7 @@ export async function overview({ node, caller }: HttpRequest, local: LocalNode):
       ? unknown('Partitions', 'Their state may be out of date', ofPartitions.findings)
       : ofPartitions,
     ...checkCluster(survey, node.nodeId, lacking),
+    checkQueues(lacking === undefined ? survey.vitals : [], (group) => caller.may(rights.group.describe, group)),
     ...ofClients
   ]
   return {

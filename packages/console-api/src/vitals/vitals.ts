@@ -14,6 +14,7 @@ export type RateName =
   | 'elections'
   | 'uncleanElections'
   | 'damages'
+  | 'droppedLetters'
   | 'flushes'
   | 'slowFlushes'
   | 'turns'
@@ -28,6 +29,13 @@ export type SeriesName = RateName | LevelName | `free:${string}`
 export interface History {
   readonly timesMs: readonly number[]
   readonly series: Readonly<Partial<Record<SeriesName, readonly (number | null)[]>>>
+}
+
+interface QueueStall {
+  readonly group: string
+  readonly topic: string
+  readonly reason: string
+  readonly partitions: number
 }
 
 /** What only a broker itself knows. Brokers of other versions read it: fields may be added, but never changed. */
@@ -46,6 +54,10 @@ export interface Vitals {
   readonly commitMs: number
   readonly certificateDays: readonly (readonly [listener: string, days: number])[]
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
+  /** Where share groups get no new records from this broker. Versions without share groups leave it out. */
+  readonly stalls?: readonly QueueStall[]
+  /** Of the share groups that it coordinates: the age of the oldest open record, as a part of retention.ms. */
+  readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
   readonly history: History
 }
 

@@ -5,6 +5,7 @@ import { repository } from '../../../../test/support/sources.ts'
 import { checkBrokers } from '../../src/overview/check-brokers.ts'
 import { checkDisks } from '../../src/overview/check-disks.ts'
 import { checkGroups, LagTrend } from '../../src/overview/check-groups.ts'
+import { checkQueues } from '../../src/overview/check-queues.ts'
 import { checkTransactions } from '../../src/overview/check-transactions.ts'
 import { checkVitals } from '../../src/overview/check-vitals.ts'
 import { conditions, type Finding, type Verdict } from '../../src/overview/conditions.ts'
@@ -191,4 +192,28 @@ test('a problem without a known beginning counts from its first sight, and anew 
   const lag: Finding = { condition: 'replica-lag', title: '', detail: '', subjects: [] }
   const seen = [0, 30, 60, 200].map((seconds) => list.of([lag], nowMs + seconds * 1000))
   expect(seen).toMatchObject([[], [], [{ sinceMs: nowMs, isSinceKnown: false }], []])
+})
+
+test('queues: expiry, stalls and dropped letters are told, but not busy workers or groups that the caller may not see', () => {
+  const stall = (group: string, reason: string) => ({ group, topic: 'jobs', reason, partitions: 2 })
+  const first = {
+    ...well,
+    stalls: [stall('mail', 'waiting-records'), stall('busy', 'locks'), stall('secret', 'memory')]
+  }
+  const second: HeardVitals = {
+    ...well,
+    ...past({ droppedLetters: burst(3, 2) }),
+    id: 2,
+    stalls: [stall('mail', 'coordinator')],
+    retentionUsed: [
+      ['mail', 0.8],
+      ['idle', 0.93],
+      ['secret', 1]
+    ]
+  }
+  expect(titles(checkQueues([well, first, second], (group) => group !== 'secret'))).toEqual([
+    'A record of queue idle has waited for 93 % of retention.ms',
+    'Queue mail gets no new records from 4 partitions',
+    'Broker 2 has dropped 3 dead letters'
+  ])
 })

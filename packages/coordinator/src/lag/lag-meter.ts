@@ -16,7 +16,9 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** The same for their high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** The timestamp of the batch at an offset, in milliseconds; undefined if not known. */
+  /** After how long a topic's records are deleted; Infinity = never. */
+  retentionMs(topic: string): number
+  /** The timestamp of the batch at an offset, or of the oldest one if that is deleted; undefined if not known. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
 }
 
@@ -34,6 +36,8 @@ interface LagMeterOptions {
 interface Lag {
   readonly records: number
   readonly seconds: number
+  /** Only for share groups. */
+  readonly retentionUsed: number | undefined
 }
 
 /**
@@ -97,7 +101,9 @@ export class LagMeter {
         const records = Math.max(0, end - position.offset - (position.doneCount ?? 0))
         const timestamp = records === 0 ? undefined : await ports.timestampAt(leader, position)
         const seconds = timestamp === undefined ? 0 : Math.max(0, (clock.wallMs() - timestamp) / 1000)
-        lags.push([position.group, { records, seconds }])
+        const isShared = position.doneCount !== undefined
+        const retentionUsed = isShared ? (seconds * 1000) / Math.max(1, ports.retentionMs(position.topic)) : undefined
+        lags.push([position.group, { records, seconds, retentionUsed }])
       }
     } catch (error) {
       logger.debug({ leader, err: error }, 'Could not ask a leader for the lag of groups')
@@ -111,11 +117,14 @@ export class LagMeter {
       if (lags.has(group)) continue
       metrics.remove(groupCoordinatorMetrics.lagRecords, { group })
       metrics.remove(groupCoordinatorMetrics.lagSeconds, { group })
+      metrics.remove(groupCoordinatorMetrics.retentionUsed, { group })
       this.shown.delete(group)
     }
-    for (const [group, { records, seconds }] of lags) {
+    for (const [group, { records, seconds, retentionUsed }] of lags) {
       metrics.gauge(groupCoordinatorMetrics.lagRecords, { group }).set(records)
       metrics.gauge(groupCoordinatorMetrics.lagSeconds, { group }).set(seconds)
+      if (retentionUsed === undefined) metrics.remove(groupCoordinatorMetrics.retentionUsed, { group })
+      else metrics.gauge(groupCoordinatorMetrics.retentionUsed, { group }).set(retentionUsed)
       this.shown.add(group)
     }
   }
@@ -139,7 +148,8 @@ export function byLeader<Partition extends LagPartition>(
 type Position = CommittedPosition & { readonly group: string }
 
 /** A group's lag in records is the sum over its partitions, its lag in time the largest of them. */
-const sum = (before: Lag | undefined, { records, seconds }: Lag): Lag => ({
+const sum = (before: Lag | undefined, { records, seconds, retentionUsed }: Lag): Lag => ({
   records: (before?.records ?? 0) + records,
-  seconds: Math.max(before?.seconds ?? 0, seconds)
+  seconds: Math.max(before?.seconds ?? 0, seconds),
+  retentionUsed: retentionUsed === undefined ? undefined : Math.max(before?.retentionUsed ?? 0, retentionUsed)
 })

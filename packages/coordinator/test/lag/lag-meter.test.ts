@@ -31,6 +31,7 @@ function ports(asked: string[] = []): LagPorts {
       return Promise.resolve(partitions.map(() => 10))
     },
     ends: () => Promise.reject(new Error('The metrics end at the last stable offsets')),
+    retentionMs: (topic) => (topic === 'kept' ? Infinity : 20_000),
     timestampAt: (broker, { offset }) => {
       asked.push(`time of ${offset} at ${broker}`)
       return Promise.resolve(nowMs - (10 - offset) * 1000)
@@ -108,4 +109,21 @@ test('a leader that does not answer hides only its own partitions, and scrapes m
   answer([10])
   await first
   expect(shown.values.get('gregor_group_lag_records a')).toBe(6)
+})
+
+test('share groups show how near their oldest record is to its deletion', async () => {
+  const shared = (name: string, ...starts: readonly [topic: string, offset: number][]): GroupPositions => ({
+    group: name,
+    read: () => starts.map(([topic, offset], partition) => ({ topic, partition, offset, doneCount: 0 }))
+  })
+  const { lag, shown, current } = meter([shared('a', ['t', 5], ['kept', 0]), shared('b', ['t', 10]), group('c', 0)])
+  const ratios = () => [...shown.values].filter(([name]) => name.includes('retention'))
+  await lag.refresh()
+  expect(ratios()).toEqual([
+    ['gregor_share_retention_used_ratio a', 0.25],
+    ['gregor_share_retention_used_ratio b', 0]
+  ])
+  current.groups = [group('a', 0)]
+  await lag.refresh()
+  expect(ratios()).toEqual([])
 })

@@ -1,8 +1,10 @@
 import { consoleRoutes, type LocalNode, type Vitals } from '@gregor/console-api'
 import { controllerMetrics } from '@gregor/controller'
+import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import type { Route } from '@gregor/http'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
+import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import type { Wiring } from './wiring.ts'
@@ -53,6 +55,12 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
     commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
     certificateDays: family(tlsMetrics.daysLeft).values(),
     followerLags: family(replicationMetrics.followerLag).values(),
+    stalls: family(shareMetrics.stalled)
+      .series()
+      .flatMap(([[group = '', topic = '', reason = ''], partitions]) =>
+        partitions > 0 ? { group, topic, reason, partitions } : []
+      ),
+    retentionUsed: family(groupCoordinatorMetrics.retentionUsed).values(),
     history: recorder.lastHour.read()
   }
 }

@@ -6,6 +6,7 @@ import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
+import { shareMetrics } from '@gregor/share'
 import { LastHour, sampleEveryMs } from '../metrics/last-hour.ts'
 import { Onsets } from '../metrics/onsets.ts'
 import { processMetrics } from '../metrics/process-metrics.ts'
@@ -109,6 +110,9 @@ export class Recorder {
       elections: total(controllerMetrics.elections),
       uncleanElections: total(controllerMetrics.uncleanElections),
       damages: total(logMetrics.damages) + total(controllerMetrics.metadataLogLosses),
+      droppedLetters: family(shareMetrics.deadLetters)
+        .series()
+        .reduce((sum, [labels, count]) => sum + (labels.at(-1) === 'dropped' ? count : 0), 0),
       flushes: total(logMetrics.flushSeconds),
       slowFlushes: family(logMetrics.flushSeconds).countAbove(0.5),
       turns: total(processMetrics.loopDelay),

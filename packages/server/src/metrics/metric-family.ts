@@ -73,6 +73,11 @@ export class MetricFamily {
     return Array.from(this.#series, ([label, { value }]) => [label, value])
   }
 
+  /** All series with the values of their labels, in the order of the definition. */
+  series(): [labels: string[], value: number][] {
+    return Array.from(this.#series, ([key, { value }]) => [key.split('\u0000'), value])
+  }
+
   /** How many values of a histogram without labels were above `bound`, which is that of one of its buckets. */
   countAbove(bound: number): number {
     return (this.#of({}) as HistogramSeries).countAbove(bound)

@@ -1,5 +1,6 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import type { LagPorts } from '@gregor/coordinator'
+import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 import { baseTimestampOf, batchesOf, ErrorCode } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
@@ -17,13 +18,15 @@ const deadlineMs = 5_000
 /** Asks partition leaders for the data from which the lag of groups is computed. */
 export function lagPorts({
   image,
-  brokers
+  brokers,
+  settingsOf
 }: {
   readonly image: MetadataImage
   readonly brokers: BrokerRequests
+  readonly settingsOf: (topic: string) => LogConfig
 }): LagPorts {
-  const endsFor =
-    (isolationLevel: number): LagPorts['ends'] =>
+  const offsetsAt =
+    (timestamp: number, isolationLevel: number): LagPorts['ends'] =>
     async (broker, partitions) => {
       // The request may have each partition only once, and several groups may read it.
       const wanted = new Map<string, Set<number>>()
@@ -36,7 +39,7 @@ export function lagPorts({
         timeoutMs: deadlineMs,
         topics: Array.from(wanted, ([name, indexes]) => ({
           name,
-          partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp: OffsetSpec.latest }))
+          partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp }))
         }))
       }
       const { topics } = await brokers.ask(broker, ListOffsetsApi, {
@@ -52,30 +55,43 @@ export function lagPorts({
       }
       return partitions.map(({ topic, partition }) => ends.get(`${topic} ${partition}`))
     }
+  const fetchAt = async (broker: number, { topic, partition, offset }: Parameters<LagPorts['timestampAt']>[1]) => {
+    const request = {
+      replicaId: -1,
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1,
+      isolationLevel: READ_COMMITTED,
+      topics: [
+        {
+          topic,
+          topicId: ZERO_TOPIC_ID,
+          partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1 }]
+        }
+      ]
+    }
+    const { responses } = await brokers.ask(broker, FetchApi, { version: FETCH_VERSION, request, deadlineMs })
+    return responses[0]?.partitions[0]
+  }
+  const startsOf = offsetsAt(OffsetSpec.earliest, READ_UNCOMMITTED)
   return {
     leaderOf(name, index) {
       const leader = image.topicByName(name)?.partitions[index]?.leader
       return leader === undefined || leader < 0 ? undefined : leader
     },
-    stableEnds: endsFor(READ_COMMITTED),
-    ends: endsFor(READ_UNCOMMITTED),
-    async timestampAt(broker, { topic, partition, offset }) {
-      const request = {
-        replicaId: -1,
-        maxWaitMs: 0,
-        minBytes: 1,
-        maxBytes: 1,
-        isolationLevel: READ_COMMITTED,
-        topics: [
-          {
-            topic,
-            topicId: ZERO_TOPIC_ID,
-            partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1 }]
-          }
-        ]
+    stableEnds: offsetsAt(OffsetSpec.latest, READ_COMMITTED),
+    ends: offsetsAt(OffsetSpec.latest, READ_UNCOMMITTED),
+    retentionMs(topic) {
+      const { 'cleanup.policy': policy, 'retention.ms': retentionMs } = settingsOf(topic)
+      return policy.includes('delete') && retentionMs >= 0 ? retentionMs : Infinity
+    },
+    async timestampAt(broker, at) {
+      let found = await fetchAt(broker, at)
+      if (found?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+        const [offset] = await startsOf(broker, [at])
+        if (offset !== undefined && offset > at.offset) found = await fetchAt(broker, { ...at, offset })
       }
-      const { responses } = await brokers.ask(broker, FetchApi, { version: FETCH_VERSION, request, deadlineMs })
-      const records = responses[0]?.partitions[0]?.records ?? Buffer.alloc(0)
+      const records = found?.records ?? Buffer.alloc(0)
       for (const { position } of batchesOf(records)) return baseTimestampOf(records, position)
       return undefined
     }

@@ -336,12 +336,13 @@ class Node {
     const memoryPlan = planMemory(values['gregor.memory.max.bytes'])
     const memory = createBrokerMemory(memoryPlan)
     const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
+    const settingsOf = topicSettings({ image, nodeId, config })
     const replicas = new ReplicaManager({
       ...platformFor(platform, 'replication'),
       self: { brokerId: nodeId, brokerEpoch: () => controller.lifecycle.brokerEpoch },
       image,
       logs: this.#logs,
-      topicSettings: topicSettings({ image, nodeId, config }),
+      topicSettings: settingsOf,
       isrAuthority: client,
       openFollowStream: (leader) => brokerPeers.connect(leader).follow(),
       detector,
@@ -380,7 +381,7 @@ class Node {
       ...platformFor(platform, 'coordinator'),
       settings: groupSettings(values),
       cluster: clusterView(image),
-      lag: lagPorts({ image, brokers }),
+      lag: lagPorts({ image, brokers, settingsOf }),
       shareStates,
       log: coordinatorLog({
         topic: internalTopics.consumerOffsets,
