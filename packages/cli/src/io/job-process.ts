@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { access, constants, open, stat } from 'node:fs/promises'
+import { createReadStream } from 'node:fs'
+import { access, constants, stat } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { asError } from '@gregor/base'
 import { isJobVariable } from '../commands/queue/job-variables.ts'
 import type { Ending, JobInput, Program } from '../commands/queue/program.ts'
@@ -84,10 +86,8 @@ async function checkProgram(name: string): Promise<void> {
 
 async function checkInterpreter(path: string): Promise<void> {
   // A binary may be executable without being readable.
-  const file = await open(path).catch(() => undefined)
-  if (file === undefined) return
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(256)).finally(() => file.close())
-  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(buffer.toString('utf8', 0, bytesRead))?.[1]
+  const head = await text(createReadStream(path, { end: 255 })).catch(() => '')
+  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(head)?.[1]
   if (interpreter !== undefined && !(await isExecutable(interpreter)))
     throw new CommandError(
       `${path} cannot be run: its first line names ${JSON.stringify(interpreter)}, which is no program`

@@ -42,7 +42,7 @@ export class Mailbox {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
       throw new CommandError(
-        `group ${group} keeps no dead letters; \`gregor queue setup --dead-letters\` gives it a topic for them`
+        `group ${group} keeps no dead letters; \`gregor queue setup\` with --dead-letters TOPIC changes that`
       )
     }
     const mailbox = new Mailbox(session, group, topic)

@@ -16,6 +16,10 @@ export function queueOf(topics: readonly string[], group: string | undefined): Q
   return { group: group ?? topics[0]!, topics }
 }
 
+/** How the command line names a queue. */
+export const queueArguments = ({ group, topics }: Queue): string =>
+  topics.join() === group ? group : `${topics.join()} --group ${group}`
+
 /** The partitions of a topic, in order. Undefined when it does not exist. */
 export async function findPartitions(cluster: Cluster, topic: string): Promise<TopicPartition[] | undefined> {
   try {

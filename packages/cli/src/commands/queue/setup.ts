@@ -4,6 +4,7 @@ import { count } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { applyConfigs } from '../configs/alter.ts'
+import { shareOffsets } from '../groups/share-offsets.ts'
 import { createTopic } from '../topics/create.ts'
 import { isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
 import { deadLetterRules } from './dead-letter-topic.ts'
@@ -12,6 +13,7 @@ import {
   findPartitions,
   offsetResetKey,
   type Queue,
+  queueArguments,
   queueOf,
   settingsOf,
   takesDeadLettersKey
@@ -37,7 +39,7 @@ export async function setUpQueue(session: Session, topics: readonly string[], op
   const { cluster } = session
   const queue = queueOf(topics, options.group)
   const { group } = queue
-  await patiently(session, async () => isShareGroup(await cluster.coordinator(group, session.pause), group))
+  await patiently(session, () => checkNames(session, queue, options))
   const before = await settingsOf(cluster, { kind: 'group', name: group })
   const { prefix } = await deadLetterRules(cluster)
   const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
@@ -65,6 +67,20 @@ async function inTurn(steps: readonly Step[], dryRun: boolean): Promise<string[]
   const lines: string[] = []
   for (const step of steps) lines.push(await step(dryRun))
   return lines
+}
+
+async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
+  const stranger = (options.priority || []).find((topic) => !topics.includes(topic))
+  if (stranger !== undefined)
+    throw usageError(`--priority names ${stranger}, which is not among the topics ${topics.join()}`)
+  const coordinator = await cluster.coordinator(group, pause)
+  if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
+  // Whoever gives only the name of such a group does not want a new topic of that name.
+  const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
+  if (read.length > 0 && !read.includes(group))
+    throw usageError(
+      `group ${group} reads other topics; name them: gregor queue setup ${queueArguments({ group, topics: read })}`
+    )
 }
 
 async function checkDeadLetters(

@@ -6,8 +6,18 @@ import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { beginAtEarliest } from './begin.ts'
+import { deadLetterFault } from './dead-letter-topic.ts'
 import type { Program } from './program.ts'
-import { partitionsOfQueue, type Queue, queueOf } from './queue.ts'
+import {
+  deadLetterTopicIn,
+  deadLetterTopicKey,
+  ifAllowed,
+  partitionsOfQueue,
+  type Queue,
+  queueArguments,
+  queueOf,
+  settingsOf
+} from './queue.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
 
 export interface WorkOptions extends WorkerOptions {
@@ -24,6 +34,7 @@ export async function work(
   const queue = queueOf(topics, options.group)
   for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
   await patiently(session, () => beginAtEarliest(session, queue))
+  await warnOfLosses(session, queue, options)
   const consumer = new ShareConsumer(session, queue)
   const parts = { group: queue.group, consumer, program, isEmpty: () => isEmpty(session, queue) }
   const worker = new Worker(session, parts, options)
@@ -37,6 +48,20 @@ export async function work(
   const text = tallyText(worker.tally)
   if (options.json === true) return { json: { ...queue, ...worker.tally }, text }
   if (options.quiet !== true) session.remark(text)
+}
+
+/** Tells the user before the first job if those that are given up will be gone. */
+async function warnOfLosses({ cluster, remark }: Session, queue: Queue, { quiet }: WorkOptions): Promise<void> {
+  const { group } = queue
+  const settings = await ifAllowed(settingsOf(cluster, { kind: 'group', name: group }))
+  if (settings === undefined) return
+  const topic = deadLetterTopicIn(settings)
+  const fault = topic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, topic))
+  if (fault !== undefined) remark(`${fault.what}; ${fault.todo}`)
+  if (settings.get(deadLetterTopicKey)?.source === 'default' && quiet !== true)
+    remark(
+      `group ${group} drops the jobs that it gives up; \`gregor queue setup ${queueArguments(queue)}\` keeps them as dead letters`
+    )
 }
 
 /** Whether all records of the topics are done, by any worker. False while that is unknown. */

@@ -11,7 +11,7 @@ import { totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queue/dead-letter-topic.ts'
-import { deadLetterTopicIn, ifAllowed, offsetResetKey, settingsOf } from '../queue/queue.ts'
+import { deadLetterTopicIn, ifAllowed, offsetResetKey, queueArguments, settingsOf } from '../queue/queue.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
@@ -99,12 +99,12 @@ function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Find
 function workerFindings({ state: { id, members }, partitions }: QueueFacts): Finding[] {
   const unserved = partitions.filter((at) => hasLag(at) && membersAt(members, at).length === 0)
   if (unserved.length === 0) return []
-  const topics = [...new Set(unserved.map(({ topic }) => topic))].join()
+  const topics = [...new Set(unserved.map(({ topic }) => topic))]
   const where = members.length === 0 ? '' : ` in ${some(unserved.map(partitionText))}`
   return [
     remark(
       `group ${id} has no worker for ${count(totalLag(unserved), 'record')}${where}`,
-      `start one, as with \`gregor queue work ${topics}${topics === id ? '' : ` --group ${id}`} -- COMMAND\``
+      `start one, as with \`gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND\``
     )
   ]
 }

@@ -39,8 +39,9 @@ export async function explainRecord(
     queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
   const death = mayBeDead && question.offset < end!.offset ? await ifAllowed(deathOf(session, question)) : undefined
   const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, death })
-  const findings = queueFindings(queue)
-  const { reports } = queue
+  const { reports, partitions } = queue
+  const isOver = death !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
+  const findings = isOver ? [] : queueFindings(queue)
   return {
     json: {
       ...question,
@@ -95,7 +96,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
 }
 
 function deathSentences({ letter, wasRedriven }: NonNullable<RecordFacts['death']>): RecordSentences {
-  const tries = letter.tries === null ? '' : `, after ${count(letter.tries, 'try', 'tries')}`
+  const tries = letter.tries ? `, after ${count(letter.tries, 'try', 'tries')}` : ''
   return {
     status: 'it is a dead letter',
     details: [

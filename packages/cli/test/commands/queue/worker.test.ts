@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { pause } from '@gregor/http'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
-import type { Delivery, Outcome, Verdict } from '../../../src/client/share/deliveries.ts'
+import type { Delivery, Outcome } from '../../../src/client/share/deliveries.ts'
 import type { Ending } from '../../../src/commands/queue/program.ts'
 import { Worker, type WorkerOptions, type WorkerParts } from '../../../src/commands/queue/worker.ts'
 
@@ -24,7 +24,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
     seesAll: true,
     isEmpty: false,
     failure: undefined as Error | undefined,
-    outcomeOf: (_: Verdict): Outcome => ({ status: 'done', lockMs }),
+    outcomeOf: (): Outcome => ({ status: 'done', lockMs }),
     end: undefined as string | undefined
   }
   const parts: WorkerParts = {
@@ -40,7 +40,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
       },
       async acknowledge(lock, verdict) {
         queue.said.push(`${verdict} ${lock}`)
-        return queue.outcomeOf(verdict)
+        return queue.outcomeOf()
       }
     },
     program: {

@@ -1,0 +1,220 @@
+// `gregor queue`, and the other commands on share groups, as child processes against three brokers with TLS, logins and ACLs.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { CertificateAuthority } from '../support/certificates.ts'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { type RunResult, run, runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
+
+const bin = join(repository, 'node_modules/.bin/gregor')
+/** Each command is a process of its own, on a machine that may be busy. */
+jest.setTimeout(120_000)
+
+const authority = new CertificateAuthority()
+const workers: ChildProcess[] = []
+let cluster: TestCluster
+
+beforeAll(async () => {
+  const keyStore = authority.issue('/CN=broker').file
+  const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required'
+  cluster = await startTestCluster({
+    settings: {
+      'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT',
+      'ssl.keystore.location': keyStore,
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'listener.name.plaintext.plain.sasl.jaas.config': `${login} user_admin="secret" user_alice="secret";`,
+      'authorizer.class.name': authorizer,
+      'super.users': 'User:admin',
+      'offsets.topic.num.partitions': '3',
+      'share.coordinator.state.topic.num.partitions': '3',
+      'group.share.min.record.lock.duration.ms': '1000'
+    }
+  })
+  for (const user of ['admin', 'alice']) {
+    const settings = `security.protocol=SASL_SSL
+ssl.truststore.location=${authority.file}
+sasl.mechanism=PLAIN
+sasl.jaas.config=${login} username="${user}" password="secret";`
+    writeFileSync(inFolder(user), settings)
+  }
+}, 120_000)
+
+afterAll(async () => {
+  // Their jobs end when they find the folder gone.
+  for (const worker of workers) worker.kill('SIGKILL')
+  await cluster?.dispose()
+  authority.remove()
+}, 60_000)
+
+const inFolder = (name: string): string => join(cluster.layout.folder, name)
+const environmentOf = (user: string) => ({ GREGOR_BOOTSTRAP: cluster.bootstrap, GREGOR_COMMAND_CONFIG: inFolder(user) })
+/** `script` is the command of a worker. */
+const argumentsOf = (line: string, script?: string): string[] => [
+  ...line.split(' '),
+  ...(script === undefined ? [] : ['--', 'sh', '-c', script])
+]
+
+const gregor = async (line: string, script?: string): Promise<string> =>
+  (await runOk(bin, argumentsOf(line, script), { environment: environmentOf('admin') })).stdout
+const attempt = (
+  line: string,
+  { user = 'admin', script }: { user?: string; script?: string } = {}
+): Promise<RunResult> => run(bin, argumentsOf(line, script), { environment: environmentOf(user) })
+const json = async <Shape>(line: string): Promise<Shape> => JSON.parse(await gregor(`${line} --json`)) as Shape
+const sortedLines = (text: string): string[] => text.trimEnd().split('\n').toSorted()
+
+/** A worker whose jobs print their value and try, and then last until `finish` is called. */
+function startWorker(line: string) {
+  const signal = inFolder(`finish-${workers.length}`)
+  const script = `echo "$(cat) $GREGOR_TRY"; while [ -d ${cluster.layout.folder} ] && [ ! -e ${signal} ]; do sleep 0.1; done`
+  const child = spawn(bin, argumentsOf(line, script), {
+    env: { ...process.env, ...environmentOf('admin') },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true
+  })
+  workers.push(child)
+  const printed = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr'] as const)
+    child[name].setEncoding('utf8').on('data', (text: string) => (printed[name] += text))
+  return {
+    printed,
+    ended: once(child, 'close'),
+    finish: () => writeFileSync(signal, ''),
+    /** As a terminal does it: to the whole process group. */
+    pressCtrlC: () => process.kill(-child.pid!, 'SIGINT')
+  }
+}
+
+interface Letters {
+  readonly letters: readonly { readonly reason: string; readonly tries: number; readonly foundIn: string | null }[]
+}
+
+describe('a queue with retries and dead letters', () => {
+  const judge =
+    'read -r job; echo "$job $GREGOR_TRY"; case $job in bad) exit 65;; fails) exit 1;; flaky) [ $GREGOR_TRY = 2 ];; esac'
+
+  test('is set up in one step, or not at all', async () => {
+    expect(await attempt('queue setup jobs --tries 99')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('group.share.max.delivery.count.limit')
+    })
+    expect(await gregor('queue setup jobs --dry-run')).toContain('could be created: jobs')
+    expect(await gregor('queue setup jobs -p 3 --tries 3 --backoff 50ms')).toContain('created: dlq.jobs')
+    expect(await json('queue setup jobs --tries 3')).toMatchObject({
+      steps: [],
+      settings: { 'share.release.backoff.ms': '50' }
+    })
+    expect(await gregor('queue enable')).toContain('on already')
+  })
+
+  test('accepts, retries and gives up by the exit status', async () => {
+    await gregor('queue send jobs good flaky fails bad -p 1 -H trace=7')
+    expect(await json('groups list')).toMatchObject({ groups: [{ id: 'jobs', type: 'share', lag: 4 }] })
+    expect(sortedLines(await gregor('queue work jobs -j 2 --until-empty', judge))).toEqual([
+      'bad 1',
+      'fails 1',
+      'fails 2',
+      'fails 3',
+      'flaky 1',
+      'flaky 2',
+      'good 1'
+    ])
+    expect((await json<Letters>('queue dead jobs')).letters).toMatchObject([
+      { offset: 3, reason: 'rejected', tries: 1, record: { value: 'bad', headers: [{ key: 'trace', value: '7' }] } },
+      { offset: 2, reason: 'no tries left', tries: 3, record: { value: 'fails' } }
+    ])
+    expect(await gregor('why jobs-1@3')).toContain('it is a dead letter')
+  })
+
+  test('sends dead letters again once, from the copy where the record is gone', async () => {
+    await gregor('topics trim jobs --partition 1 --before 3')
+    expect(await json('queue redrive jobs')).toMatchObject({
+      executed: false,
+      jobs: 2,
+      letters: [{ foundIn: 'source' }, { foundIn: 'copy' }]
+    })
+    expect(await json('queue redrive jobs --execute -n 1')).toMatchObject({ jobs: 1 })
+    expect(await json('queue redrive jobs --execute')).toMatchObject({ jobs: 1 })
+    expect(await json('queue redrive jobs --execute')).toMatchObject({ jobs: 0 })
+    const script = 'echo "$(cat) $GREGOR_PARTITION $GREGOR_HEADER_REDRIVEN $GREGOR_HEADER_TRACE"'
+    expect(await gregor('queue work jobs --until-empty', script)).toBe('bad 1 1 7\nfails 1 1 7\n')
+  })
+
+  test('goes back when its offsets are reset', async () => {
+    await gregor('groups reset-offsets jobs --topic jobs:1 --to-offset 5 --execute')
+    expect(await json('groups describe jobs')).toMatchObject({
+      groups: [{ type: 'share', totalLag: 1, partitions: [{}, { startOffset: 5, endOffset: 6 }, {}] }]
+    })
+    expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
+  })
+
+  test('is found at fault when its dead letters cannot be written', async () => {
+    await gregor('topics delete dlq.jobs')
+    await until('all brokers know', async () =>
+      (await attempt('doctor')).stdout.includes(
+        'PROBLEM  queues: group jobs drops its dead letters: topic dlq.jobs does not exist'
+      )
+    )
+    await gregor('groups delete jobs jobs.redrive')
+  })
+})
+
+test('a job keeps its lock while it runs, `why` says who waits for what, and Ctrl-C lets it finish', async () => {
+  await gregor('queue setup ordered --order key --lock 6s')
+  await gregor('queue send ordered first second --key anna')
+  await gregor('queue send ordered later --delay 1h')
+  const worker = startWorker('queue work ordered -j 3')
+  await until('the first job runs', () => worker.printed.stdout !== '')
+  expect(await gregor('why ordered-0@1')).toContain('ordered-0@0 is not done')
+  expect(await gregor('why ordered-0@2')).toContain('it waits for its time')
+  await until('it has run for longer than a lock lasts', async () => {
+    const { report } = await json<{ report: { atMs: number; record: { sinceMs: number } } }>('why ordered-0@0')
+    return report.atMs - report.record.sinceMs > 6000
+  })
+  expect(await gregor('why --group ordered')).toMatch(/1 worker, 3 records not done[^]*a worker has it[^]*try 1 of 5/)
+  worker.pressCtrlC()
+  await until('it stops', () => worker.printed.stderr.includes('stopping when'))
+  worker.finish()
+  expect(await worker.ended).toEqual([0, null])
+  expect(worker.printed).toEqual({ stdout: 'first 1\n', stderr: expect.stringContaining('1 try: 1 accepted') })
+  expect(await gregor('why --group ordered')).toContain('has no worker for 2 records')
+})
+
+test('a command that cannot be started costs no try, and one that hangs costs one', async () => {
+  await gregor('topics create plain')
+  await gregor('queue send plain job')
+  expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })
+  const { stderr } = await attempt('queue work plain -n 1 --time-limit 200ms', { script: 'sleep 60' })
+  expect(stderr).toMatch(
+    /drops the jobs that it gives up[^]*plain-0@0, try 1: released after .* \(stopped at the time limit\)/
+  )
+})
+
+test('a worker needs only Read, and `why` shows the leader only to those who may describe the queue', async () => {
+  const admin = `127.0.0.1:${cluster.layout.brokers[0]!.adminPort}`
+  const ask = async (query: string): Promise<number> =>
+    (
+      await fetch(`http://${admin}/groups/deliveries?${query}`, {
+        headers: { authorization: `Basic ${btoa('alice:secret')}` }
+      })
+    ).status
+  await gregor('acls add alice read --group alices')
+  await gregor('acls add alice read --topic plain')
+  // The group is new, and the job was sent before.
+  const worked = await until('all brokers know the ACLs', async () => {
+    const result = await attempt('queue work plain --group alices --until-empty', { user: 'alice', script: 'cat' })
+    return result.code === 0 && result
+  })
+  expect(worked).toMatchObject({ stdout: 'job' })
+  const { stdout } = await attempt(`why plain-0@0 --group alices --admin ${admin} --json`, { user: 'alice' })
+  expect(JSON.parse(stdout)).toMatchObject({ report: { record: { state: 'done' } }, missing: [] })
+  expect(
+    await Promise.all(['group=alices', 'group=ordered', 'group=alices&topic=ordered', 'group=alices&offset=1'].map(ask))
+  ).toEqual([200, 403, 403, 400])
+  expect((await fetch(`http://${admin}/groups/deliveries?group=alices`)).status).toBe(401)
+})

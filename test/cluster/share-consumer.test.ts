@@ -1,0 +1,165 @@
+// The share consumer of the commands, against three brokers in this process that fail on request.
+import { randomBytes } from 'node:crypto'
+import { setTimeout as wait } from 'node:timers/promises'
+import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
+import { parseBootstrap } from '@gregor/cli/client/address'
+import { Cluster } from '@gregor/cli/client/cluster'
+import { patiently } from '@gregor/cli/client/patiently'
+import type { Delivery } from '@gregor/cli/client/share/deliveries'
+import { ShareConsumer } from '@gregor/cli/client/share/share-consumer'
+import { applyConfigs } from '@gregor/cli/commands/configs/alter'
+import { findShareGroup } from '@gregor/cli/commands/groups/state'
+import { beginAtEarliest } from '@gregor/cli/commands/queue/begin'
+import { sendJobs } from '@gregor/cli/commands/queue/send'
+import { dialWith } from '@gregor/cli/io/dial'
+import type { Session } from '@gregor/cli/session'
+import { createCluster, type TestCluster } from '@gregor/testing'
+import { until } from '../support/until.ts'
+
+jest.setTimeout(90_000)
+
+let cluster: TestCluster
+let session: Session
+const consumers: ShareConsumer[] = []
+
+beforeAll(async () => {
+  cluster = await createCluster({
+    brokers: 3,
+    config: {
+      // So that its leader coordinates every group.
+      'offsets.topic.num.partitions': 1,
+      'share.coordinator.state.topic.num.partitions': 1,
+      'group.share.min.heartbeat.interval.ms': 100,
+      'group.share.heartbeat.interval.ms': 200,
+      'group.share.min.record.lock.duration.ms': 1000
+    }
+  })
+  session = {
+    cluster: new Cluster({
+      bootstrap: parseBootstrap(cluster.bootstrapServers),
+      dial: dialWith({ timeoutMs: 30_000 })
+    }),
+    clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
+    pause: (delayMs: number, signal?: AbortSignal) => wait(delayMs, undefined, { signal }).catch(() => {}),
+    newId: () => randomBytes(16).toString('base64url'),
+    stopping: new AbortController().signal,
+    remark: () => {},
+    progress: () => {}
+  } as unknown as Session
+}, 90_000)
+afterEach(() => Promise.all(consumers.splice(0).map((consumer) => consumer.close())))
+afterAll(async () => {
+  session?.cluster.close()
+  await cluster?.stop()
+}, 60_000)
+
+/** A topic and a group of that name, with `jobs` records in each partition. */
+async function queue(name: string, { partitions = 1, jobs = 1, lockMs = 60_000, clock = session.clock } = {}): Promise<ShareConsumer> {
+  await cluster.createTopic(name, { partitions })
+  const set = { 'share.record.lock.duration.ms': String(lockMs), 'share.assignment': 'all' }
+  await applyConfigs(session, { kind: 'group', name }, { set, unset: [] })
+  for (let partition = 0; partition < partitions; partition++) {
+    const values = Array.from({ length: jobs }, () => 'job')
+    await sendJobs(session, { topic: name, jobs: values }, { partition, lines: 'text', compression: 'zstd' })
+  }
+  await patiently(session, () => beginAtEarliest(session, { group: name, topics: [name] }))
+  return join(name, clock)
+}
+
+async function join(name: string, clock = session.clock): Promise<ShareConsumer> {
+  const consumer = new ShareConsumer({ ...session, clock }, { group: name, topics: [name] })
+  consumers.push(consumer)
+  await consumer.join()
+  return consumer
+}
+
+async function take(consumer: ShareConsumer, records: number): Promise<Delivery[]> {
+  const taken: Delivery[] = []
+  await until(`${records} records have come`, async () => {
+    taken.push(...(await consumer.take({ recordsMax: records - taken.length, waitMs: 1000 })))
+    return taken.length >= records
+  })
+  return taken
+}
+
+const tries = (deliveries: readonly Delivery[]): string[] =>
+  deliveries.map(({ offset, deliveryCount }) => `${offset}#${deliveryCount}`).toSorted()
+const accept = async (consumer: ShareConsumer, deliveries: readonly Delivery[]): Promise<string[]> =>
+  (await Promise.all(deliveries.map(({ lock }) => consumer.acknowledge(lock, 'accept')))).map(({ status }) => status)
+
+test('acquires no more than it is asked for, over all leaders, and releases what it has when it closes', async () => {
+  const first = await queue('exact', { partitions: 3, jobs: 4 })
+  const held = await take(first, 5)
+  expect(held).toHaveLength(5)
+  expect(await accept(first, held.slice(0, 3))).toEqual(['done', 'done', 'done'])
+  await first.close()
+  const counts = (await take(await join('exact'), 9)).map(({ deliveryCount }) => deliveryCount)
+  expect(counts.toSorted((a, b) => a - b)).toEqual([1, 1, 1, 1, 1, 1, 1, 2, 2])
+})
+
+test('the late answer to one try does not settle the next', async () => {
+  const consumer = await queue('late', { lockMs: 1000 })
+  const early = await take(consumer, 1)
+  expect(tries(await take(consumer, 1))).toEqual(['0#2'])
+  expect(await accept(consumer, early)).toEqual(['lost'])
+  expect(tries(await take(consumer, 1))).toEqual(['0#3'])
+})
+
+test('a lock that has run out does not fail those that are acknowledged with it', async () => {
+  // By this clock no lock runs out, so only the leader can tell.
+  const clock = { ...session.clock, monotonicMs: () => performance.now() / 1000 }
+  const consumer = await queue('mixed', { jobs: 3, lockMs: 1000, clock })
+  const expired = await take(consumer, 1)
+  const set = { 'share.record.lock.duration.ms': '60000' }
+  await applyConfigs(session, { kind: 'group', name: 'mixed' }, { set, unset: [] })
+  const other = await join('mixed')
+  // The other member ends up with all three, and gives back the two that are to have long locks here.
+  const all = await take(other, 3)
+  for (const { lock, offset } of all) if (offset > 0) await other.acknowledge(lock, 'release')
+  const fresh = await take(consumer, 2)
+  expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
+})
+
+test('an acknowledgement without an answer has failed, and the other locks of the connection are lost', async () => {
+  const consumer = await queue('cut', { jobs: 2 })
+  const [one, other] = await take(consumer, 2)
+  cluster.disconnectNext('ShareAcknowledge')
+  expect(await accept(consumer, [one!])).toEqual(['failed'])
+  expect(await accept(consumer, [other!])).toEqual(['lost'])
+  expect(tries(await take(consumer, 2))).toEqual(['0#2', '1#2'])
+})
+
+test('joins again when it is fenced, and keeps its locks', async () => {
+  const consumer = await queue('fenced')
+  const held = await take(consumer, 1)
+  const fault = cluster.failNext('ShareGroupHeartbeat', { error: 'FENCED_MEMBER_EPOCH' })
+  await until('it is fenced', () => fault.struck > 0)
+  const next = cluster.delayNext('ShareGroupHeartbeat', { delayMs: 1, times: 2 })
+  await until('it goes on', () => next.struck === 2)
+  expect(await accept(consumer, held)).toEqual(['done'])
+})
+
+test('ends with a refusal that does not pass', async () => {
+  const consumer = await queue('refused')
+  cluster.failNext('ShareFetch', { error: 'GROUP_AUTHORIZATION_FAILED' })
+  await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
+})
+
+test('follows its leaders and its coordinator when a broker dies', async () => {
+  const consumer = await queue('moving', { partitions: 3 })
+  const held = await take(consumer, 3)
+  const victim = cluster.leaderOf('__consumer_offsets')
+  const there = held.filter(({ partition }) => cluster.leaderOf('moving', partition) === victim)
+  expect(there).toHaveLength(1)
+  await victim.kill()
+  expect(await accept(consumer, there)).not.toContain('done')
+  expect(await take(consumer, 1)).toMatchObject([{ partition: there[0]!.partition }])
+  const members = () =>
+    patiently(
+      session,
+      async () => (await findShareGroup(await session.cluster.coordinator('moving', session.pause), 'moving'))?.members
+    )
+  expect(await members()).toMatchObject([{ id: consumer.memberId }])
+  await consumer.close()
+  expect(await members()).toEqual([])
+})
