@@ -23,7 +23,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
 }
 
 /** Blocks that are to be read. TypeScript is that of packages/raft-ts, whose tests run it. */
-const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json'])
+const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java'])
 
 /** Pages whose blocks are run; others have none that is to be run. */
 const runPages = [
@@ -31,13 +31,14 @@ const runPages = [
   'docs/getting-started.md',
   'docs/http.md',
   'docs/operations.md',
+  'docs/queues.md',
   'docs/schema-registry.md',
   'docs/security.md',
   'docs/testing-your-code.md'
 ]
 
 /** Pages that speak of a cluster that is there already. */
-const withCluster = new Set(['docs/http.md', 'docs/operations.md', 'docs/schema-registry.md'])
+const withCluster = new Set(['docs/http.md', 'docs/operations.md', 'docs/queues.md', 'docs/schema-registry.md'])
 
 let session: Session | undefined
 afterEach(async () => {

@@ -187,6 +187,17 @@ test('logs: every line of every program, found and alerted on', async () => {
   expect(await logs.stop()).toBe(0)
 }, 60_000)
 
+test('work-queue: each mail is sent or a dead letter, though a worker is killed', async () => {
+  const queue = await start('work-queue')
+  expect(await queue.ended).toBe(0)
+  const output = queue.output()
+  expect(output).toContain('worker 1 is dead')
+  expect(new Set(output.match(/sent to \S+/g)).size).toBe(13)
+  expect(output).toMatch(/^outbox-0@1 .* no tries left .*ben@down.example/m)
+  expect(output).toMatch(/^outbox-0@2 .* rejected .*carl/m)
+  expect(output).toContain('2 dead letters in dlq.outbox.')
+}, 90_000)
+
 test('exactly-once: workers are killed, and nothing is lost or done twice', async () => {
   expect(await exactlyOnce.ended).toBe(0)
   const output = exactlyOnce.output()

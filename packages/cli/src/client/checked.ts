@@ -16,3 +16,19 @@ export function checked(code: number, what: string, message?: string | null): vo
 /** Whether a request that has failed is worth a retry: no broker answered, or its error passes. */
 export const isTemporary = ({ errorCode }: CommandError): boolean =>
   errorCode === undefined || errorInfo(errorCode).retriable
+
+/** Undefined when the user lacks the right for what was asked. */
+export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await asked
+  } catch (error) {
+    if (error instanceof CommandError && refusals.has(error.errorCode)) return undefined
+    throw error
+  }
+}
+
+const refusals: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+])

@@ -1,4 +1,5 @@
 import { CompressionCodec } from '@gregor/protocol'
+import { ifAllowed } from '../../client/checked.ts'
 import { CommandError, LongLineError } from '../../faults.ts'
 import { count } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
@@ -141,8 +142,8 @@ function lineBytesMax({ messageBytesMax, options }: Writing): number {
 
 async function messageBytesMaxOf({ cluster }: Session, topic: string): Promise<number> {
   const resource = { kind: 'topic', name: topic } as const
-  const configs = await configsOf(cluster, [resource], ['max.message.bytes'])
-  return Number(configs.get(resourceText(resource))?.[0]?.value ?? readBytesMax)
+  const configs = await ifAllowed(configsOf(cluster, [resource], ['max.message.bytes']))
+  return Number(configs?.get(resourceText(resource))?.[0]?.value ?? readBytesMax)
 }
 
 function checkPartition(topic: string, partition: number | undefined, partitions: number): void {

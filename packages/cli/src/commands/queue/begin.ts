@@ -1,4 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
+import { ifAllowed } from '../../client/checked.ts'
 import type { Connection } from '../../client/connection.ts'
 import { logPlace } from '../../client/offsets.ts'
 import { partitionText, type TopicPartition } from '../../client/partitions.ts'
@@ -8,7 +9,7 @@ import { applyConfigs } from '../configs/alter.ts'
 import { offsetsAt } from '../consume/start.ts'
 import { setStartOffsets, shareOffsets } from '../groups/share-offsets.ts'
 import { findAnyGroup } from '../groups/state.ts'
-import { ifAllowed, offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
+import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
 
 /**
  * To be called before a worker joins. By default a share group begins at the end of a partition, and so would skip the jobs that

@@ -1,3 +1,4 @@
+import { ifAllowed } from '../../client/checked.ts'
 import { count } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
@@ -5,7 +6,6 @@ import { deadLetterFault } from './dead-letter-topic.ts'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { jobOf } from './letters.ts'
 import { Mailbox } from './mailbox.ts'
-import { ifAllowed } from './queue.ts'
 import { SourceRecords } from './source-records.ts'
 
 export interface DeadOptions {

@@ -47,22 +47,6 @@ export async function settingsOf(cluster: Cluster, resource: Resource): Promise<
   return new Map(entries.map((entry) => [entry.name, entry]))
 }
 
-/** Undefined when the user lacks the right for what was asked. */
-export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
-  try {
-    return await asked
-  } catch (error) {
-    if (error instanceof CommandError && refusals.has(error.errorCode)) return undefined
-    throw error
-  }
-}
-
-const refusals: ReadonlySet<number | undefined> = new Set([
-  ErrorCode.GROUP_AUTHORIZATION_FAILED,
-  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-])
-
 export const offsetResetKey = 'share.auto.offset.reset'
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 /** The config by which a topic agrees to take dead letters. */
@@ -75,3 +59,4 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
 /** `jobs-0@17`. */
 export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
   `${topic}-${partition}@${offset}`
+export { ifAllowed } from '../../client/checked.ts'

@@ -1,3 +1,4 @@
+import { ifAllowed } from '../../client/checked.ts'
 import { patiently } from '../../client/patiently.ts'
 import { ShareConsumer } from '../../client/share/share-consumer.ts'
 import { CommandError } from '../../faults.ts'
@@ -11,7 +12,6 @@ import type { Program } from './program.ts'
 import {
   deadLetterTopicIn,
   deadLetterTopicKey,
-  ifAllowed,
   partitionsOfQueue,
   type Queue,
   queueArguments,

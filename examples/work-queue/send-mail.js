@@ -1,0 +1,18 @@
+// One job. The mail is on standard input, and the exit status tells the queue what became of it.
+import { json } from 'node:stream/consumers'
+import { setTimeout as pause } from 'node:timers/promises'
+
+const { id, to } = await json(process.stdin)
+const attempt = Number(process.env.GREGOR_TRY)
+
+function end(status, what) {
+  console.log(`${process.argv[2]}  mail ${id}, try ${attempt}: ${what}`)
+  process.exitCode = status
+}
+
+// A real one would call a mail service here, and give it the id, so that a mail that comes twice is sent once.
+await pause(200)
+if (!to.includes('@')) end(65, `${to} is no address`)
+else if (to.endsWith('@down.example')) end(1, `the server of ${to} is down`)
+else if (to.endsWith('@busy.example') && attempt === 1) end(1, `the server of ${to} is busy`)
+else end(0, `sent to ${to}`)
