@@ -30,7 +30,7 @@ export {
   type OpenCompactionPass,
   type PassOptions
 } from './compact/compaction-pass.ts'
-export { isCompacted, type LogConfig } from './log-config.ts'
+export { isCompacted, isTiered, localRetention, type LogConfig } from './log-config.ts'
 export { openLogManager } from './log-manager.ts'
 export {
   type CrashOptions,
@@ -44,3 +44,4 @@ export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { readTimeEntry, TIME_INDEX_ENTRY_BYTES } from './index/time-index.ts'
 export type { LogManagerOptions } from './settings.ts'
 export type * from './types.ts'
+export type * from './tier/types.ts'

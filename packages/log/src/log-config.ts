@@ -8,6 +8,23 @@ export type LogConfig = TopicConfigValues & Pick<BrokerConfigValues, 'producer.i
 export const isCompacted = (config: Pick<LogConfig, 'cleanup.policy'>): boolean =>
   config['cleanup.policy'].includes('compact')
 
+/** Whether the oldest records may be only in the tier (KIP-405). */
+export const isTiered = (config: Pick<LogConfig, 'remote.storage.enable'>): boolean => config['remote.storage.enable']
+
+export type Retention = Pick<LogConfig, 'cleanup.policy' | 'retention.ms' | 'retention.bytes'>
+
+/** How long a tiered log keeps its local segments. */
+export function localRetention(config: LogConfig): Retention {
+  const limit = (unit: 'ms' | 'bytes'): number => {
+    const local = config[`local.retention.${unit}`]
+    if (local !== AS_RETENTION && !config['remote.log.copy.disable']) return local
+    return config['cleanup.policy'].includes('delete') ? config[`retention.${unit}`] : -1
+  }
+  return { 'cleanup.policy': ['delete'], 'retention.ms': limit('ms'), 'retention.bytes': limit('bytes') }
+}
+
+const AS_RETENTION = -2
+
 /** Whether records get the time of their append in place of the producer's. */
 export const usesLogAppendTime = (config: LogConfig): boolean => config['message.timestamp.type'] === 'LogAppendTime'
 

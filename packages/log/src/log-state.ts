@@ -5,7 +5,7 @@ import type { FilePool } from './files/file-pool.ts'
 import type { RecoveryBudget } from './flush/recovery-budget.ts'
 import type { IndexMemory } from './index/index-memory.ts'
 import type { LeaderEpochCache } from './leader-epoch-cache.ts'
-import type { LogConfig } from './log-config.ts'
+import { isTiered, type LogConfig } from './log-config.ts'
 import type { ProducerStateManager } from './producers/producer-state-manager.ts'
 import type { CacheBudget } from './read/cache-budget.ts'
 import type { TailCache } from './read/tail-cache.ts'
@@ -73,6 +73,8 @@ export interface LogState {
   producers: ProducerStateManager
   readonly tail: TailCache
   logStartOffset: Offset
+  /** All records from the start up to here are in the tier; -1 = unknown. */
+  tierEndOffset: Offset
   logEndOffset: Offset
   highWatermark: Offset
   /** Records below it may be acknowledged. */
@@ -109,6 +111,21 @@ export function logName(state: { readonly identity: LogIdentity; readonly folder
 
 export function activeSegment(state: LogState): Segment {
   return state.segments.at(-1)!
+}
+
+/** Records below it are deleted, or only in the tier. */
+export function localStartOf({ config, segments, logStartOffset }: LogState): Offset {
+  // Compaction may leave a gap before the first segment, which is no tier.
+  return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
+}
+
+/** Without a tier, a log starts no earlier than its files. */
+export function startAtFiles(state: LogState): void {
+  if (isTiered(state.config)) return
+  state.tierEndOffset = -1 as Offset
+  const { baseOffset } = state.segments[0]!
+  if (baseOffset > state.logStartOffset) state.logStartOffset = baseOffset
+  if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
 }
 
 /** Index of the segment that holds `offset`, or of the first one when it is before all. */

@@ -9,16 +9,18 @@ import { flushBeforeClose, flushLog, isJournalable, writeBehind } from './flush/
 import type { Flushable, FlushScheduler } from './flush/flush-scheduler.ts'
 import { saveEpochs } from './flush/save-log.ts'
 import type { Journal } from './journal/journal.ts'
-import type { LogConfig } from './log-config.ts'
+import { isTiered, type LogConfig } from './log-config.ts'
 import { LogFiles } from './log-files.ts'
 import {
   activeSegment,
   bytesBetween,
   lastEpochOf,
+  localStartOf,
   logName,
   type LogServices,
   logSizeBytes,
   type LogState,
+  startAtFiles,
   withStableFiles
 } from './log-state.ts'
 import { LogCopy } from './move/copy-log.ts'
@@ -30,6 +32,9 @@ import { deleteOldSegments } from './remove/retention.ts'
 import { resetLog, truncateLog } from './remove/truncate-log.ts'
 import { LogScrub } from './scrub/scrub-log.ts'
 import type { ScrubbedLog } from './scrub/scrubber.ts'
+import { contentOf, copyStartOf, describeSegments, prefixAt } from './tier/local-segments.ts'
+import { restartAfter } from './tier/restart-after.ts'
+import type { TieredLog } from './tier/types.ts'
 import type {
   ActiveProducer,
   AppendedBatch,
@@ -112,6 +117,12 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get logStartOffset(): Offset {
     return this.#state.logStartOffset
   }
+  get localStartOffset(): Offset {
+    return localStartOf(this.#state)
+  }
+  get tierEndOffset(): Offset {
+    return this.#state.tierEndOffset
+  }
   get savedStartOffset(): Offset {
     return this.#savedStartOffset < this.#state.logStartOffset ? this.#savedStartOffset : this.#state.logStartOffset
   }
@@ -179,7 +190,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   readCached(from: Offset, options: ReadOptions): LogRead | undefined {
     const state = this.#state
-    if (from < state.logStartOffset || from > state.logEndOffset) return undefined
+    if (from < localStartOf(state) || from > state.logEndOffset) return undefined
     if (from >= options.upTo || from === state.logEndOffset) return { records: NO_RECORDS, nextOffset: from }
     const read = state.tail.read({ from, ...options })
     if (read === undefined || options.withAborted !== true) return read
@@ -213,7 +224,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   #checkRange(from: Offset): void {
     const state = this.#state
-    if (from < state.logStartOffset || from > state.logEndOffset) {
+    if (from < localStartOf(state) || from > state.logEndOffset) {
       throw new OffsetOutOfRangeError(logName(state), from, state)
     }
   }
@@ -305,12 +316,36 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     })
   }
 
-  async resetTo(offset: Offset): Promise<void> {
+  resetTo(offset: Offset): Promise<void> {
+    return this.#empty(offset, () => resetLog(this.#state, this.#services, offset, this.#host))
+  }
+
+  async #empty(offset: Offset, work: () => Promise<void>): Promise<void> {
     this.#state.truncating = true
     await this.#cut(offset, async () => {
       await this.#forgetJournaled()
-      await resetLog(this.#state, this.#services, offset, this.#host)
+      await work()
     })
+  }
+
+  /** Made at each use, so that a log without a tier pays nothing for it. */
+  get tier(): TieredLog {
+    const [state, services] = [this.#state, this.#services]
+    const saveCheckpoints = (): Promise<void> => this.#host.saveCheckpoints()
+    return {
+      copyStartOffset: copyStartOf(state),
+      setTierEndOffset: (offset) => {
+        if (offset === state.tierEndOffset || !isTiered(state.config)) return
+        state.tierEndOffset = offset
+        this.#listener?.(this, 'start')
+      },
+      segments: () => withStableFiles(state, () => describeSegments(state, services)),
+      contentOf: (baseOffset) => withStableFiles(state, () => contentOf(state, services, baseOffset)),
+      abortedBetween: (from, to) => withStableFiles(state, () => abortedBetween(state, services, from, to)),
+      prefixAt: (offset) => this.#whenWritten(() => prefixAt(state, services, offset)),
+      restartAfter: (prefix, logStartOffset) =>
+        this.#empty(logStartOffset, () => restartAfter(state, services, { prefix, logStartOffset, saveCheckpoints }))
+    }
   }
 
   /** Voids the journal's entries, so that a start does not restore what is truncated. */
@@ -361,7 +396,14 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   setConfig(config: LogConfig): void {
+    const switchesTier = isTiered(this.#state.config) !== isTiered(config)
+    // Whichever way, nothing lies before the files at that moment.
+    if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
+    if (switchesTier) {
+      startAtFiles(this.#state)
+      this.#host.noteMark()
+    }
     this.#host.noteCleanable(this)
     if (this.#state.syncedOffset < this.#state.flushedOffset) this.#host.flusher.enqueue(this)
   }

@@ -12,8 +12,9 @@ import type {
 import type { BrokerConfigValues } from '@gregor/config'
 import type { BatchRules, RecordError } from '@gregor/protocol'
 import type { LogConfig } from './log-config.ts'
+import type { TieredLog } from './tier/types.ts'
 
-/** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset has moved. 'room': `room` has changed. */
+/** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
 
 /**
@@ -143,6 +144,11 @@ export interface PartitionLog {
   readonly dir: string
   readonly config: LogConfig
   readonly logStartOffset: Offset
+  /** The first record in this broker's files. Those from `logStartOffset` up to here are only in the tier (KIP-405). */
+  readonly localStartOffset: Offset
+  /** All records from `logStartOffset` up to here are in the tier; -1 = unknown, or there is none. */
+  readonly tierEndOffset: Offset
+  readonly tier: TieredLog
   /** The start offset after a crash: below `logStartOffset` only until the checkpoint is written. */
   readonly savedStartOffset: Offset
   /** The offset of the next record. */
@@ -180,7 +186,7 @@ export interface PartitionLog {
   /**
    * Reads whole batches from the one that holds `from`, ending before `upTo`, of at most `maxBytes`; with `minOneBatch`
    * at least one, however large. Resolves with no records when `from` = `upTo`. Rejects with OffsetOutOfRangeError
-   * outside logStartOffset … logEndOffset.
+   * outside localStartOffset … logEndOffset.
    *
    * `checkCrc` checks data from files. When it is damaged the log fails. `withAborted` adds the aborted transactions. A
    * first batch that is larger than `batchBytesMax` is not read from a file, so that the caller can reserve memory for
@@ -221,9 +227,9 @@ export interface PartitionLog {
   /** Records that `epoch` starts at logEndOffset, so that an epoch without records is known too (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
-  /** Finds the first record at or after the timestamp; undefined when there is none below `upTo`. */
+  /** Finds the first local record at or after the timestamp; undefined when there is none below `upTo`. */
   offsetForTimestamp(timestampMs: TimestampMs, upTo: Offset): Promise<TimestampedOffset | undefined>
-  /** Finds the record with the largest timestamp (KIP-734). */
+  /** Finds the local record with the largest timestamp (KIP-734). */
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined>
 
   activeProducers(): ActiveProducer[]

@@ -298,6 +298,13 @@ export class Partition {
     })
   }
 
+  /** Takes over how far the tier has the records, as far as this replica has them too. */
+  learnTierEndOffset(leaderTierEndOffset: number): void {
+    const log = this.openLog
+    const offset = Offset(Math.min(leaderTierEndOffset, log.highWatermark))
+    if (offset !== log.tierEndOffset) log.tier.setTierEndOffset(offset)
+  }
+
   // --- consumers
 
   /** As follower: whether it soon has everything that is committed. If not, only the leader knows whether there is more to read. */
@@ -348,7 +355,7 @@ export class Partition {
     if (role.kind === 'follower') return this.#ports.fetcher.acknowledge(this)
     if (role.kind !== 'leader') return
     if (progress !== 'start') return this.#durableMoved()
-    // The log start has moved and is saved: the followers take it over.
+    // The log start has moved and is saved, or the tier has more: the followers take it over.
     for (const session of this.sessions.values()) session.wake()
     this.completeDeletions()
   }

@@ -25,6 +25,7 @@ import { keepGauges } from './metrics/replica-gauges.ts'
 import { createMeters } from './metrics/replication-metrics.ts'
 import type { IsrAuthority, LeadStream, OpenFollowStream, OwnRegistration, PrepareBatch } from './ports.ts'
 import { Appender } from './requests/append.ts'
+import type { ColdRecordsOf } from './requests/cold-records.ts'
 import { RecordDeleter } from './requests/delete-records.ts'
 import { Fetcher } from './requests/fetch.ts'
 import { PartitionQueries } from './requests/partition-queries.ts'
@@ -45,6 +46,8 @@ export interface ReplicaManagerOptions {
   readonly isrAuthority: IsrAuthority
   readonly openFollowStream: OpenFollowStream
   readonly prepareBatch: PrepareBatch
+  /** Undefined = this broker has no tier. */
+  readonly coldRecordsOf?: ColdRecordsOf | undefined
   /** A hint for the controller, never waited for: the stream to, or from, a broker broke. */
   readonly reportPeerDown: (broker: BrokerId) => void
   /** `settled` became true. */
@@ -222,6 +225,7 @@ function contextOf(options: ReplicaManagerOptions): ReplicationContext {
     logger,
     config,
     limits: { ...defaultReplicationLimits, ...limits },
+    coldRecordsOf: options.coldRecordsOf,
     meters: createMeters(metrics),
     brokers: brokerDirectory(image),
     largeReads: new Gates(1),

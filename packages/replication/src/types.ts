@@ -110,7 +110,14 @@ export interface FetchOutcome {
 }
 
 /** Kafka's special timestamps of ListOffsets (protocol key 2). */
-export const OffsetSpec = { latest: -1, earliest: -2, maxTimestamp: -3, earliestLocal: -4 } as const
+export const OffsetSpec = {
+  latest: -1,
+  earliest: -2,
+  maxTimestamp: -3,
+  earliestLocal: -4,
+  latestTiered: -5,
+  earliestPendingUpload: -6
+} as const
 
 export interface ListOffsetEntry {
   readonly topicId: TopicId

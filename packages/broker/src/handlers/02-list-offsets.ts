@@ -18,19 +18,14 @@ interface Ports {
   readonly replicas: Replicas
 }
 
-/** Special timestamps of tiered storage, which is not implemented: they have no offset. */
-const TIERED_SPECS: ReadonlyMap<number, { readonly versionMin: number }> = new Map([
-  [-5, { versionMin: 9 }],
-  [-6, { versionMin: 11 }]
-])
-
 /** Special timestamps and the version that introduced each. */
 const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
   [OffsetSpec.latest, 0],
   [OffsetSpec.earliest, 0],
   [OffsetSpec.maxTimestamp, 7],
   [OffsetSpec.earliestLocal, 8],
-  ...Array.from(TIERED_SPECS, ([spec, { versionMin }]) => [spec, versionMin] as const)
+  [OffsetSpec.latestTiered, 9],
+  [OffsetSpec.earliestPendingUpload, 11]
 ])
 
 /**
@@ -40,12 +35,13 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  * - The leader returns the first offset at or after a timestamp, or one of the special offsets; -1 when there is none.
  * - A partition named twice is refused with INVALID_REQUEST.
  * - The replica id is ignored: every client gets what a consumer gets.
- * - Without tiered storage, the latest tiered and the earliest pending upload are -1.
+ * - Look-ups by time cover the tier too. The latest tiered offset and the earliest pending upload are -1 without a tier, and until
+ *   a leader that has just started has listed it.
  *
  * Version notes:
  * - v2: isolation level; v4: leader epochs (KIP-320)
  * - v7: -3, the largest timestamp (KIP-734); v8: -4, the earliest local (KIP-405); v9: -5, the latest tiered
- *   (KIP-1005); v10: a timeout for remote reads, ignored; v11: -6, the earliest pending upload (KIP-1023)
+ *   (KIP-1005); v10: a timeout for remote reads, in place of which the broker's counts; v11: -6, the earliest pending upload (KIP-1023)
  */
 export const listOffsetsHandler = serve(ListOffsetsApi, (ports: Ports) => ({
   handle: async (request, { apiVersion: version }) => {
@@ -98,7 +94,6 @@ async function listOffset(
   if (timestamp < 0 && version < (SPEC_VERSION_MIN.get(timestamp) ?? Infinity)) {
     return failed(partition, ErrorCode.UNSUPPORTED_VERSION)
   }
-  if (TIERED_SPECS.has(timestamp)) return failed(partition, ErrorCode.NONE)
   const entry = { ...place, timestamp, currentLeaderEpoch: LeaderEpoch(partition.currentLeaderEpoch) }
   const outcome = await replicas.listOffset(entry, { readCommitted: request.isolationLevel === 1 })
   const { errorCode, offset, timestampMs, leaderEpoch } = outcome

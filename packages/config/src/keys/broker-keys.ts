@@ -13,6 +13,7 @@ import { quotaKeys } from './broker/quota-keys.ts'
 import { replicationKeys } from './broker/replication-keys.ts'
 import { saslKeys } from './broker/sasl-keys.ts'
 import { shareKeys } from './broker/share-keys.ts'
+import { tierKeys } from './broker/tier-keys.ts'
 import { tlsKeys } from './broker/tls-keys.ts'
 import { topicDefaultKeys } from './broker/topic-default-keys.ts'
 import { transactionKeys } from './broker/transaction-keys.ts'
@@ -24,6 +25,7 @@ export const brokerKeys = {
   ...quorumKeys,
   ...topicDefaultKeys,
   ...logKeys,
+  ...tierKeys,
   ...replicationKeys,
   ...balanceKeys,
   ...groupKeys,

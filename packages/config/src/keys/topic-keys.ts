@@ -119,6 +119,42 @@ export const topicKeys = configKeys({
   'follower.replication.throttled.replicas': throttledReplicas(
     'Replicas that copy no faster than follower.replication.throttled.rate of their broker while they are not in sync'
   ),
+  'remote.storage.enable': booleanKey({
+    defaultValue: false,
+    doc: "Whether closed segments are copied to the cluster's bucket, so that brokers need to keep only the newest (KIP-405). Not for compacted topics."
+  }),
+  'local.retention.ms': longKey({
+    defaultValue: -2,
+    min: -2,
+    brokerDefault: 'log.local.retention.ms',
+    doc: 'How long brokers keep a segment that the bucket has. -2 = as retention.ms; -1 = no limit.'
+  }),
+  'local.retention.bytes': longKey({
+    defaultValue: -2,
+    min: -2,
+    brokerDefault: 'log.local.retention.bytes',
+    doc: 'The size of a replica beyond which it deletes segments that the bucket has. -2 = as retention.bytes; -1 = no limit.'
+  }),
+  'remote.log.copy.disable': booleanKey({
+    defaultValue: false,
+    doc: 'Whether nothing more is copied to the bucket. What it has stays readable until retention ends.'
+  }),
+  'remote.log.delete.on.disable': booleanKey({
+    defaultValue: false,
+    doc: 'Must be true when remote.storage.enable is turned off, which deletes the records that only the bucket has.'
+  }),
+  'remote.copy.lag.ms': longKey({
+    defaultValue: 0,
+    min: -1,
+    brokerDefault: 'log.remote.copy.lag.ms',
+    doc: 'How old the newest record of a segment is when it is copied to the bucket. 0 = at once; -1 = as local.retention.ms.'
+  }),
+  'remote.copy.lag.bytes': longKey({
+    defaultValue: -1,
+    min: -1,
+    brokerDefault: 'log.remote.copy.lag.bytes',
+    doc: 'A segment is also copied to the bucket when so many newer bytes are local. 0 = at once; -1 = as local.retention.bytes.'
+  }),
   'errors.deadletterqueue.group.enable': booleanKey({
     defaultValue: false,
     doc: 'Whether share groups may write their dead letters to the topic (KIP-1191).'

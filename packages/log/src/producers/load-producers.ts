@@ -73,12 +73,26 @@ async function dropAbortedFrom(services: LogServices, segment: Segment, from: Of
   return true
 }
 
+/** The state of the producers at an offset that is in the files. */
+export async function producersAt(
+  state: LogState,
+  services: LogServices,
+  offset: Offset
+): Promise<ProducerStateManager> {
+  const { producers, from } = await findProducers(state, services, await snapshotsUpTo(state, services, offset))
+  await scanProducers(state, services, { producers, from, to: offset, onAborted: () => {} })
+  return producers
+}
+
+async function snapshotsUpTo(state: LogState, services: LogServices, offset: Offset): Promise<number[]> {
+  const names = await services.fileSystem.list(state.folder)
+  return names.flatMap((name) => parseOffsetFileName(name, SNAPSHOT_SUFFIX) ?? []).filter((one) => one <= offset)
+}
+
 /** Rebuilds the transaction index of a segment in memory, from its batches. */
 export async function rebuildTransactionIndex(state: LogState, services: LogServices, segment: Segment): Promise<void> {
   services.logger.warn({ segment: segment.path }, 'a transaction index is damaged and is rebuilt in memory')
-  const snapshots = (await services.fileSystem.list(state.folder))
-    .map((name) => parseOffsetFileName(name, SNAPSHOT_SUFFIX))
-    .filter((offset) => offset !== undefined && offset <= segment.baseOffset) as number[]
+  const snapshots = await snapshotsUpTo(state, services, segment.baseOffset)
   const { producers, from } = await findProducers(state, services, snapshots)
   const rebuilt = emptiedSegment(segment)
   const onAborted = (where: Segment, aborted: AbortedTransaction): void => {

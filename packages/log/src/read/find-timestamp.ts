@@ -13,7 +13,7 @@ import { forEachBounded } from '../concurrency.ts'
 import { CorruptLogError } from '../errors.ts'
 import { rebuildIndexes } from '../index/rebuild-indexes.ts'
 import { entryBefore, isInOrder, type TimeEntry } from '../index/time-index.ts'
-import type { LogServices, LogState } from '../log-state.ts'
+import { localStartOf, type LogServices, type LogState } from '../log-state.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -39,7 +39,7 @@ export async function findTimestamp(
   )
   for (const [index, segment] of segments.entries()) {
     // Retention may have removed the segment meanwhile.
-    if (segment.nextOffset <= state.logStartOffset) continue
+    if (segment.nextOffset <= localStartOf(state)) continue
     if (segment.maxTimestamp === undefined)
       await loadTogether(services, segments.slice(index, index + SEGMENTS_AT_ONCE))
     if ((await loadMaxTimestamp(services, segment)) < wanted.timestampMs) continue

@@ -6,7 +6,7 @@ import { readText } from '../files/read-text.ts'
 import { identifyFolder, replaceIndexes } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
-import { isCompacted, type LogConfig } from '../log-config.ts'
+import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
 import { activeSegment, logName, type LogServices, type LogState } from '../log-state.ts'
 import { loadProducersAndAborted } from '../producers/load-producers.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
@@ -188,6 +188,13 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
+/** Records before the first segment are in the tier. Where the checkpoint is lost, the oldest epoch tells from where on. */
+function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
+  return Offset(
+    Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)
+  )
+}
+
 /** Creates the state of a log from its segments. An empty log begins at its start offset. */
 async function assemble(
   services: LogServices,
@@ -195,7 +202,8 @@ async function assemble(
   options: LoadOptions & { readonly epochs: LeaderEpochCache }
 ): Promise<LogState> {
   const { folder } = options
-  const logStartOffset = Offset(Math.max(options.logStartOffset ?? 0, segments[0]?.baseOffset ?? 0))
+  const localStartOffset = Offset(Math.max(options.logStartOffset ?? 0, segments[0]?.baseOffset ?? 0))
+  const logStartOffset = isTiered(options.config) ? tieredStart(options, localStartOffset) : localStartOffset
   let kept = segments
   if (segments.length > 0 && segments.at(-1)!.nextOffset < logStartOffset) {
     const fields = { log: logName(options), logStartOffset, logEndOffset: segments.at(-1)!.nextOffset }
@@ -220,8 +228,9 @@ async function assemble(
     producers: new ProducerStateManager(),
     tail: new TailCache(),
     logStartOffset,
+    tierEndOffset: Offset(-1),
     logEndOffset,
-    highWatermark: Offset(Math.min(Math.max(options.highWatermark ?? 0, logStartOffset), logEndOffset)),
+    highWatermark: Offset(Math.min(Math.max(options.highWatermark ?? 0, localStartOffset), logEndOffset)),
     flushedOffset: logEndOffset,
     syncedOffset: logEndOffset,
     epochsChanged: false,

@@ -1,10 +1,9 @@
-import type { Offset } from '@gregor/base'
-import { TimestampMs } from '@gregor/base'
+import { Offset, TimestampMs } from '@gregor/base'
 import { roll } from '../append/append-batches.ts'
 import { flushLog } from '../flush/flush-log.ts'
 import { DELETED_SUFFIX } from '../layout.ts'
-import type { LogConfig } from '../log-config.ts'
-import { activeSegment, type LogServices, type LogState, logSizeBytes } from '../log-state.ts'
+import { isTiered, localRetention, type Retention } from '../log-config.ts'
+import { activeSegment, type LogServices, type LogState, logSizeBytes, startAtFiles } from '../log-state.ts'
 import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
@@ -22,7 +21,7 @@ export interface RetentionRules {
   readonly logStartOffset: Offset
   readonly nowMs: TimestampMs
   /** Without `delete` in cleanup.policy only segments below the start of the log are removed. */
-  readonly config: Pick<LogConfig, 'cleanup.policy' | 'retention.ms' | 'retention.bytes'>
+  readonly config: Retention
 }
 
 /**
@@ -65,20 +64,17 @@ export async function deleteOldSegments(
   const nowMs = TimestampMs(services.clock.wallMs())
   state.producers.expire(services.clock.monotonicMs(), state.config['producer.id.expiration.ms'])
   if (!mayDelete(state)) return 0
-  const ages = await agesOf(state, services)
-  const { highWatermark, logStartOffset, config } = state
-  const count = countDeletable(ages, { highWatermark, logStartOffset, nowMs, config })
-  if (count === 0) return 0
+  const { count, rolls } = plan(state, await agesOf(state, services), nowMs)
+  if (count === 0 && !rolls) return 0
   if (state.diskSpace.isFull) return deleteAtOnce(state, services, { ...options, count })
-  if (count === state.segments.length) roll(state, services, state.logEndOffset)
+  if (rolls) roll(state, services, state.logEndOffset)
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
+  if (count === 0) return 0
   // What follows cannot be repeated, and waits for room itself.
   services.impatient.delete(state.folder)
   const removed = state.segments.splice(0, count)
-  const first = state.segments[0]!
-  if (first.baseOffset > state.logStartOffset) state.logStartOffset = first.baseOffset
-  if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
+  startAtFiles(state)
   await options.saveCheckpoints()
   const renamed = await setAside(state, services, removed)
   options.removeLater(renamed, state.diskSpace.isShort ? 0 : state.config['file.delete.delay.ms'])
@@ -87,6 +83,30 @@ export async function deleteOldSegments(
     'retention removed segments'
   )
   return removed.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
+}
+
+/** How many segments go, and whether the active one is closed first. */
+function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs): { count: number; rolls: boolean } {
+  const { highWatermark, logStartOffset, tierEndOffset, config, segments } = state
+  const rules = { highWatermark, logStartOffset, nowMs, config }
+  if (!isTiered(config)) {
+    const count = countDeletable(ages, rules)
+    return { count, rolls: count === segments.length }
+  }
+  // A record that is dated in the future must not keep its segment on the disk (KAFKA-20609).
+  const local = ages.map((age, index) =>
+    age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
+  )
+  const retention = localRetention(config)
+  // The active segment of a quiet log is closed when it is due, or the tier would never get it.
+  const isActiveDue = countDeletable(local, { ...rules, config: retention }) === segments.length
+  const count = countDeletable(local, {
+    ...rules,
+    highWatermark: Offset(Math.min(highWatermark, Math.max(tierEndOffset, logStartOffset))),
+    // Producers need the room more than consumers need local copies.
+    config: state.diskSpace.isShort ? { ...retention, 'retention.bytes': 0 } : retention
+  })
+  return { count, rolls: isActiveDue || count === segments.length }
 }
 
 /** Creates the file of an empty segment that becomes the first one: its name tells where the log ends. */
@@ -112,8 +132,7 @@ async function deleteAtOnce(
     const [first, next] = state.segments
     if (first === undefined || first === incomplete || next?.nameDurable !== true) break
     state.segments.shift()
-    if (next.baseOffset > state.logStartOffset) state.logStartOffset = next.baseOffset
-    if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
+    startAtFiles(state)
     await removeSegment(services, first)
     bytes += first.sizeBytes
   }
@@ -142,6 +161,7 @@ function mayDelete(state: LogState): boolean {
   if (second !== undefined && second.baseOffset <= state.logStartOffset) return true
   // DeleteRecords may have removed everything from the active segment too.
   if (state.logStartOffset === state.logEndOffset && activeSegment(state).sizeBytes > 0) return true
+  if (isTiered(config)) return true
   if (!config['cleanup.policy'].includes('delete')) return false
   const retentionBytes = config['retention.bytes']
   return config['retention.ms'] >= 0 || (retentionBytes >= 0 && logSizeBytes(state) > retentionBytes)

@@ -6,7 +6,7 @@ import { countBefore } from '../index/offset-index.ts'
 import { countUpTo, readTimeEntry } from '../index/time-index.ts'
 import { countAbortedBefore } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
-import { activeSegment, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { activeSegment, localStartOf, type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
 import { loadTransactionIndex } from '../producers/aborted-transactions.ts'
 import { loadProducers } from '../producers/load-producers.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
@@ -41,8 +41,8 @@ export async function truncateLog(
   }
   const segment = state.segments[segmentIndexOf(state, offset)]!
   const cut = await findCut(state, services, segment, offset)
-  if (cut.offset < state.logStartOffset) {
-    // The batch that holds the start of the log is removed too, so nothing is left.
+  if (cut.offset < localStartOf(state)) {
+    // The batch that holds the start of the log is removed too, so nothing is left. Nor is it known what of the tier still counts.
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
   }
   const removed = cutMemory(state, services, segment, cut.offset)
@@ -81,6 +81,7 @@ function cutMemory(state: LogState, services: LogServices, segment: Segment, end
   state.syncedOffset = Offset(Math.min(state.syncedOffset, end))
   state.highWatermark = Offset(Math.min(state.highWatermark, end))
   state.logStartOffset = Offset(Math.min(state.logStartOffset, end))
+  state.tierEndOffset = Offset(Math.min(state.tierEndOffset, end))
   if (state.epochs.truncateFromEnd(end)) state.epochsChanged = true
   return removed
 }
@@ -166,6 +167,7 @@ export async function resetLog(
   state.syncedOffset = offset
   state.highWatermark = offset
   state.logStartOffset = offset
+  state.tierEndOffset = Offset(-1)
   state.epochs.clear()
   state.epochsChanged = true
   state.producers = new ProducerStateManager(state.generation)

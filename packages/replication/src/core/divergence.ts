@@ -4,6 +4,8 @@ import type { EpochEnd } from '@gregor/log'
 /** What must be known of a log to find out where it diverges from another. */
 export interface EpochHistory {
   readonly logStartOffset: Offset
+  /** Above `logStartOffset` where the oldest records are only in the tier. */
+  readonly localStartOffset: Offset
   readonly logEndOffset: Offset
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
 }
@@ -27,7 +29,7 @@ export type FollowVerdict =
  */
 export function compareLogs(leader: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const { logStartOffset, logEndOffset } = leader
-  if (follower.logEndOffset < logStartOffset) return { kind: 'reset', startOffset: logStartOffset }
+  if (follower.logEndOffset < leader.localStartOffset) return { kind: 'reset', startOffset: logStartOffset }
   if (follower.lastEpoch < 0) {
     // The follower has no batch whose epoch could be compared: its end only has to lie within the leader's log.
     if (follower.logEndOffset <= logEndOffset) return { kind: 'equal', nextOffset: follower.logEndOffset }
@@ -68,7 +70,7 @@ export function truncationPoint(
   const known = own.endOffsetForEpoch(epoch)
   const shared = known === undefined ? own.logStartOffset : Math.min(known.endOffset, endOffset)
   const offset = Offset(Math.min(shared, own.logEndOffset))
-  if (offset > own.logStartOffset) return { kind: 'truncate', offset }
+  if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
   // Nothing would be left of the follower's log, so it starts where the leader's does (B16). But if the logs part just where its own
   // starts, it had all that is committed, and has deleted it: an earlier end would be a loss if it leads next.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset

@@ -1,4 +1,5 @@
 import { LeaderEpoch, Offset, type BrokerId, type Timer } from '@gregor/base'
+import { isTiered } from '@gregor/log'
 import { errorInfo } from '@gregor/protocol'
 import type { LeaderMessage, PeerAddress, Push, StreamEnd } from '@gregor/rpc'
 import { selectsByRack } from '../config.ts'
@@ -11,7 +12,7 @@ import type { FollowStream, OpenFollowStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { Following } from './following.ts'
 import type { Intake } from './intake.ts'
-import { truncate } from './truncate.ts'
+import { type AfterTier, truncate } from './truncate.ts'
 
 /** What a stream needs from this broker. */
 export interface FollowerStreamHost {
@@ -212,6 +213,15 @@ export class FollowerStream {
     if (push.leaderEpoch !== following.leaderEpoch) return
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
+    if (push.afterTier !== undefined) {
+      // Until its own metadata says so, the log would take the records that it leaves out for deleted.
+      if (!isTiered(partition.settings)) return this.#fail(following, 'the topic has no tier yet')
+      return this.#truncate(following, {
+        kind: 'after-tier',
+        offset: Offset(push.logStartOffset),
+        prefix: push.afterTier
+      })
+    }
     if (push.divergence !== undefined) {
       const { epoch, endOffset } = push.divergence
       const epochEnd = { epoch: LeaderEpoch(epoch), endOffset: Offset(endOffset) }
@@ -240,6 +250,7 @@ export class FollowerStream {
     }
     if (partition.durableOffset > durable) this.acknowledge(partition)
     partition.maybeIncrementLogStartOffset(push.logStartOffset)
+    if (push.tierEndOffset > 0) partition.learnTierEndOffset(push.tierEndOffset)
   }
 
   #meter({ topicId, index }: Partition, bytes: number): void {
@@ -248,7 +259,7 @@ export class FollowerStream {
     if (isAdding(image.reassignment(topicId, index), self.brokerId)) meters.reassignmentBytesIn.inc(bytes)
   }
 
-  #truncate(following: Following, truncation: Truncation): void {
+  #truncate(following: Following, truncation: Truncation | AfterTier): void {
     following.phase = 'truncating'
     truncate(following.partition, truncation, this.#host.context.logger).then(
       () => {

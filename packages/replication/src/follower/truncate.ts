@@ -1,9 +1,19 @@
-import type { Logger } from '@gregor/base'
+import { LeaderEpoch, type Logger, Offset } from '@gregor/base'
+import type { Push } from '@gregor/rpc'
 import type { Truncation } from '../core/divergence.ts'
 import type { Partition } from '../partition.ts'
 
+/** The log keeps `offset` as its start, but has no records before the end of `prefix`: the tier has them. */
+export interface AfterTier {
+  readonly kind: 'after-tier'
+  readonly offset: Offset
+  readonly prefix: NonNullable<Push['afterTier']>
+}
+
 /** Truncates the log of a follower while nothing else uses it. After that the partition can be followed again. */
-export function truncate(partition: Partition, { kind, offset }: Truncation, logger: Logger): Promise<void> {
+export function truncate(partition: Partition, truncation: Truncation | AfterTier, logger: Logger): Promise<void> {
+  if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, logger)
+  const { kind, offset } = truncation
   const { name, openLog: log, state } = partition
   const { logEndOffset, highWatermark } = log
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
@@ -11,4 +21,20 @@ export function truncate(partition: Partition, { kind, offset }: Truncation, log
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
   else logger.info(fields, 'Truncating to where the leader’s log parts')
   return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))
+}
+
+function restartAfterTier(partition: Partition, { offset, prefix }: AfterTier, logger: Logger): Promise<void> {
+  const endOffset = Offset(prefix.endOffset)
+  const epochs = prefix.epochs.map(({ epoch, startOffset }) => ({
+    epoch: LeaderEpoch(epoch),
+    startOffset: Offset(startOffset)
+  }))
+  const producerSnapshot = Buffer.from(prefix.producerSnapshot)
+  logger.info(
+    { partition: partition.name, logStartOffset: offset, from: endOffset },
+    'Copying only what the tier lacks'
+  )
+  return partition.exclusively(() =>
+    partition.openLog.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)
+  )
 }

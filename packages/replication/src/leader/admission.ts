@@ -1,4 +1,5 @@
 import { LeaderEpoch, Offset, type BrokerId } from '@gregor/base'
+import type { PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { DivergenceInput, FollowPartition } from '@gregor/rpc'
 import { compareLogs } from '../core/divergence.ts'
@@ -12,7 +13,7 @@ export type Admission =
   | { readonly kind: 'parked' }
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'diverged'; readonly divergence: DivergenceInput }
-  | { readonly kind: 'reset'; readonly startOffset: Offset }
+  | { readonly kind: 'reset' }
 
 /**
  * Decides whether a follower may follow, and from which offset. Both brokers must be in the same leader epoch.
@@ -32,10 +33,16 @@ export function admit(partition: Partition | undefined, request: FollowPartition
   })
   switch (verdict.kind) {
     case 'equal':
+      if (mayLeaveOut(partition.openLog, request)) return { kind: 'reset' }
       return { kind: 'admitted', leader: role, nextOffset: verdict.nextOffset }
     case 'diverged':
       return { kind: 'diverged', divergence: verdict.epochEnd }
     case 'reset':
-      return { kind: 'reset', startOffset: verdict.startOffset }
+      return { kind: 'reset' }
   }
+}
+
+/** A new replica copies only what the tier lacks (KIP-1023). One that is in sync has more than the tier. */
+function mayLeaveOut(log: PartitionLog, { logStartOffset, logEndOffset }: FollowPartition): boolean {
+  return logEndOffset <= logStartOffset && logEndOffset < (log.tier.copyStartOffset ?? 0)
 }

@@ -7,6 +7,7 @@ import type { LeadStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { admit, type Admission } from './admission.ts'
 import { Pusher, type StreamLoad } from './pusher.ts'
+import { restartFollower } from './restart-follower.ts'
 import { PushSession } from './push-session.ts'
 
 /** What a stream needs from this broker. */
@@ -166,7 +167,8 @@ export class LeaderStream {
     const place = { highWatermark: log?.highWatermark ?? 0, logStartOffset: log?.logStartOffset ?? 0 }
     const push = { handle, session, leaderEpoch: partition.state.leaderEpoch, ...place }
     if (verdict.kind === 'diverged') this.#pusher.say({ ...push, divergence: verdict.divergence })
-    else if (verdict.kind === 'reset') this.#pusher.say({ ...push, resetTo: verdict.startOffset })
+    else if (verdict.kind === 'reset')
+      restartFollower(partition.openLog, (restart) => this.#pusher.say({ ...push, ...restart }))
     else this.#pusher.say({ ...push, errorCode: verdict.errorCode })
   }
 

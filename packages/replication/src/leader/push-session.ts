@@ -28,6 +28,7 @@ export class PushSession implements FollowerSession {
   nextOffset: Offset
   sentHighWatermark = Offset(-1)
   sentLogStartOffset = Offset(-1)
+  sentTierEndOffset = Offset(-1)
   /** The rest of the last push, if it is sent in parts. */
   parts: PushParts | undefined
   /** Records for it are being read from a file. */
@@ -76,7 +77,8 @@ export class PushSession implements FollowerSession {
     return (
       this.nextOffset < log.logEndOffset ||
       this.sentHighWatermark !== log.highWatermark ||
-      this.sentLogStartOffset !== log.logStartOffset
+      this.sentLogStartOffset !== log.logStartOffset ||
+      this.sentTierEndOffset !== log.tierEndOffset
     )
   }
 
@@ -97,16 +99,18 @@ export class PushSession implements FollowerSession {
   }
 
   /** A push, to which the current high watermark and log start are added. */
-  push(what: Pick<PushInput, 'records' | 'part' | 'resetTo' | 'divergence' | 'errorCode'>): PushInput {
-    const { highWatermark, logStartOffset } = this.partition.openLog
+  push(what: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
+    const { highWatermark, logStartOffset, tierEndOffset } = this.partition.openLog
     this.sentHighWatermark = highWatermark
     this.sentLogStartOffset = logStartOffset
+    this.sentTierEndOffset = tierEndOffset
     return {
       handle: this.handle,
       session: this.session,
       leaderEpoch: this.leaderEpoch,
       highWatermark,
       logStartOffset,
+      tierEndOffset: Math.max(0, tierEndOffset),
       ...what
     }
   }

@@ -10,6 +10,7 @@ import { CatchUpGate } from './catch-up-gate.ts'
 import { PushParts } from './push-parts.ts'
 import type { PushSession, SessionOwner } from './push-session.ts'
 import { type HeldRead, readBehind } from './read-behind.ts'
+import { restartFollower } from './restart-follower.ts'
 
 /**
  * A push that the follower has not acknowledged for this long does not count against the window. One of its log dirs may hang, or it
@@ -179,7 +180,7 @@ export class Pusher implements SessionOwner {
   #pushNext(session: PushSession): void {
     if (session.ended || session.reading || session.parts !== undefined || !session.behind) return
     const log = session.partition.openLog
-    if (session.nextOffset < log.logStartOffset) return this.#reset(session)
+    if (session.nextOffset < log.localStartOffset) return this.#reset(session)
     if (session.stuck) return
     if (session.nextOffset === log.logEndOffset) return this.#emit(session.push({}), 0)
     if (session.window.pushes >= this.#context.limits.pushesAheadMax) {
@@ -251,10 +252,10 @@ export class Pusher implements SessionOwner {
     )
   }
 
-  /** Retention deleted the follower's next records: it has to start again at the log start. */
+  /** Retention deleted the follower's next records: it has to start again. */
   #reset(session: PushSession): void {
-    const resetTo = session.partition.openLog.logStartOffset
-    this.#emit(session.push({ resetTo }), 0)
+    const push = session.push({})
+    restartFollower(session.partition.openLog, (restart) => this.say({ ...push, ...restart }))
     this.dropped(session)
   }
 
@@ -302,7 +303,7 @@ export class Pusher implements SessionOwner {
         sent(0)
         if (session.ended || this.#closed) return
         // The log start has moved past the offset: the next push resets the follower.
-        if (error instanceof OffsetOutOfRangeError && from < log.logStartOffset) return this.wake(session)
+        if (error instanceof OffsetOutOfRangeError && from < log.localStartOffset) return this.wake(session)
         this.#context.logger.error(
           { partition: session.partition.name, offset: from, error },
           'Cannot read records for a follower'

@@ -12,6 +12,8 @@ const NO_OFFSET = Offset(-1)
 /** What a fetch finds in one partition: records to read up to `limit`, or an answer without records. */
 export type FetchLook =
   | { readonly kind: 'readable'; readonly found: Readable; readonly limit: Offset; readonly bytes: number }
+  /** Only the tier has them. */
+  | { readonly kind: 'cold'; readonly found: Readable; readonly limit: Offset }
   | { readonly kind: 'answer'; readonly outcome: FetchOutcome }
 
 /** The offset up to which a consumer may read. (P13) */
@@ -33,9 +35,15 @@ export function lookAt(
   if (role.kind === 'leader') {
     if (divergingEpoch !== undefined) return answer(fetched(log, noRecords, divergingEpoch))
     if (!isInRange) return answer(outOfRange(partitions, found, entry.fetchOffset))
-    const nearest = followerReads && nearestFollower(role, entry.fetchOffset, followerReads.isNear)
+    if (entry.fetchOffset < log.localStartOffset) return { kind: 'cold', found, limit: readableEnd(log, readCommitted) }
+    // A follower may have deleted what the tier has.
+    const mayRedirect = entry.fetchOffset >= log.tierEndOffset
+    const nearest =
+      followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads.isNear) : undefined
     if (nearest !== undefined) return answer({ ...fetched(log, noRecords), preferredReplica: nearest })
-  } else if (divergingEpoch !== undefined || !isInRange) return answer(askLeader(partitions, found))
+  } else if (divergingEpoch !== undefined || !isInRange || entry.fetchOffset < log.localStartOffset) {
+    return answer(askLeader(partitions, found))
+  }
   const limit = readableEnd(log, readCommitted)
   const bytes = readableBytes(log, entry, limit)
   if (bytes === 0 && role.kind === 'follower' && !found.partition.keepsUp) return answer(askLeader(partitions, found))
@@ -82,6 +90,8 @@ function divergence(
 export function outOfRange(partitions: HostedPartitions, found: Readable, offset: Offset): FetchOutcome {
   const { role, log, partition } = found
   if (role.kind === 'follower') return askLeader(partitions, found)
+  // Its segment has just left for the tier, where the next fetch finds it (kafka#15631).
+  if (offset >= log.logStartOffset && offset < log.localStartOffset) return fetched(log, noRecords)
   if (offset > log.logEndOffset && !role.isInTouch(partition.settings['min.insync.replicas'])) {
     return refusedFetch({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint: undefined })
   }

@@ -7,6 +7,7 @@ import type { FetchWatcher, Partition } from '../partition.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import type { Expiring, Timeouts } from '../scheduling/timeouts.ts'
 import type { FetchEntry, FetchOutcome, FetchRequest, Replicas } from '../types.ts'
+import { noTierAdvice } from './cold-records.ts'
 import { fetched, lookAt, noRecords, outOfRange, readableBytes, readableEnd, refusedFetch } from './fetch-entry.ts'
 
 /** Serves the fetches of consumers. */
@@ -41,6 +42,11 @@ export class Fetcher {
   }
 }
 
+/** The log, or its tier. */
+type Source = Pick<PartitionLog, 'read'>
+
+const noTier: Source = { read: () => Promise.reject(new Error(noTierAdvice)) }
+
 interface WatchedPartition {
   /** The index of its entry in the request. */
   readonly index: number
@@ -60,6 +66,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
   /** While it waits: the partitions, and what there is to read. */
   readonly #watched = new Map<Partition, WatchedPartition>()
   #available = 0
+  /** How long it waits at least, if it waits for the tier. */
+  #coldWaitMs: number | undefined
   #cancelTimeout: (() => void) | undefined
   readonly #outcomes: FetchOutcome[] = []
   #bytesLeft: number
@@ -76,21 +84,37 @@ class DelayedFetch implements FetchWatcher, Expiring {
 
   start(): void {
     if (!this.#mustWait()) return this.#read()
-    this.#cancelTimeout = this.#fetcher.timeouts.add(this, this.#request.maxWaitMs)
+    this.#cancelTimeout = this.#fetcher.timeouts.add(this, Math.max(this.#request.maxWaitMs, this.#coldWaitMs ?? 0))
     for (const partition of this.#watched.keys()) partition.watch(this)
   }
 
   /** Whether there is too little to read, and no error to report. */
   #mustWait(): boolean {
     const { maxWaitMs, minBytes, entries } = this.#request
-    if (maxWaitMs <= 0 || entries.length === 0) return false
+    if (entries.length === 0 || (maxWaitMs <= 0 && this.#fetcher.context.coldRecordsOf === undefined)) return false
     for (const [index, entry] of entries.entries()) {
       const look = lookAt(this.#fetcher.partitions, entry, this.#request)
       if (look.kind === 'answer') return false
+      if (look.kind === 'cold') {
+        if (!this.#waitsForTier(entry, look.found)) return false
+        continue
+      }
       this.#available += look.bytes
       this.#watched.set(look.found.partition, { index, bytes: look.bytes })
     }
-    return this.#available < minBytes
+    return this.#coldWaitMs === undefined
+      ? maxWaitMs > 0 && this.#available < minBytes
+      : this.#available < Math.max(1, minBytes)
+  }
+
+  /** Records that are on their way from the tier count as not there yet, so they hold up no other partition. */
+  #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
+    const cold = this.#fetcher.context.coldRecordsOf?.(log)
+    const coming = cold?.prepare(fetchOffset, { withAborted: this.#request.readCommitted })
+    if (coming === undefined) return false
+    this.#coldWaitMs = cold!.waitMs
+    void coming.then(() => this.#fetcher.answerSoon(this))
+    return true
   }
 
   /** Ends the wait; nothing is read. */
@@ -106,7 +130,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const { index, bytes } = this.#watched.get(partition)!
     const entry = this.#request.entries[index]!
     const log = partition.openLog
-    if (entry.fetchOffset < log.logStartOffset) return this.#fetcher.answerSoon(this)
+    if (entry.fetchOffset < log.localStartOffset) return this.#fetcher.answerSoon(this)
     const now = readableBytes(log, entry, readableEnd(log, this.#request.readCommitted))
     this.#available += now - bytes
     this.#watched.set(partition, { index, bytes: now })
@@ -133,22 +157,31 @@ class DelayedFetch implements FetchWatcher, Expiring {
         this.#outcomes.push(look.outcome)
         continue
       }
-      const reads = look.bytes > 0 && (this.#bytesLeft > 0 || this.#empty)
+      const source = look.kind === 'cold' ? this.#coldSource(entry, look.found) : look.found.log
+      const hasRecords = look.kind === 'cold' ? source !== undefined : look.bytes > 0
+      const reads = hasRecords && (this.#bytesLeft > 0 || this.#empty)
       if (reads && !this.#hasRoom(entry, look.found, look.limit)) return
       look.found.partition.meters.fetchRequests.inc()
       if (!reads) this.#outcomes.push(fetched(look.found.log, noRecords))
-      else if (!this.#readEntry(entry, look.found, look.limit)) return
+      else if (!this.#readEntry(entry, look.found, source!, look.limit)) return
     }
     if (this.#askedForRoom) room?.took(this.#bytesRead)
     this.#done(this.#outcomes)
   }
 
+  /** Undefined = the records are not here yet. */
+  #coldSource({ fetchOffset }: FetchEntry, { log }: Readable): Source | undefined {
+    const cold = this.#fetcher.context.coldRecordsOf?.(log)
+    if (cold === undefined) return noTier
+    return cold.prepare(fetchOffset, { withAborted: this.#request.readCommitted }) === undefined ? cold : undefined
+  }
+
   /** False when the records have to wait for memory; `#read` goes on then. */
-  #hasRoom({ fetchOffset }: FetchEntry, { log }: Readable, limit: Offset): boolean {
+  #hasRoom({ fetchOffset, maxBytes }: FetchEntry, { log }: Readable, limit: Offset): boolean {
     const { room } = this.#request
     if (room === undefined || this.#askedForRoom) return true
     this.#askedForRoom = true
-    const available = log.bytesBetween(fetchOffset, limit)
+    const available = fetchOffset < log.localStartOffset ? maxBytes : log.bytesBetween(fetchOffset, limit)
     const bytes = room.tryTake(available, this.#bytesLeft)
     if (bytes > 0) {
       this.#bytesLeft = Math.min(this.#bytesLeft, bytes)
@@ -164,7 +197,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   }
 
   /** False when a file has to be read first; `#read` goes on then. */
-  #readEntry(entry: FetchEntry, found: Readable, upTo: Offset): boolean {
+  #readEntry(entry: FetchEntry, found: Readable, source: Source, upTo: Offset): boolean {
     const maxBytes = Math.max(0, Math.min(entry.maxBytes, this.#bytesLeft))
     const options = { maxBytes, upTo, minOneBatch: this.#empty, withAborted: this.#request.readCommitted }
     const cached = found.log.readCached(entry.fetchOffset, options)
@@ -172,17 +205,17 @@ class DelayedFetch implements FetchWatcher, Expiring {
       this.#take(found, cached)
       return true
     }
-    this.#readFile(entry, found, this.#request.room === undefined ? options : { ...options, batchBytesMax })
+    this.#readFile(entry, found, source, this.#request.room === undefined ? options : { ...options, batchBytesMax })
     return false
   }
 
-  #readFile(entry: FetchEntry, found: Readable, options: Parameters<PartitionLog['read']>[1]): void {
-    found.log.read(entry.fetchOffset, options).then(
+  #readFile(entry: FetchEntry, found: Readable, source: Source, options: Parameters<Source['read']>[1]): void {
+    source.read(entry.fetchOffset, options).then(
       (read) => {
         const { room } = this.#request
         if (read.neededBytes === undefined || room === undefined) return this.#resume(entry, found, read)
         room.waitForBatch(read.neededBytes, (has) => {
-          if (has) return this.#readFile(entry, found, { ...options, batchBytesMax: Infinity })
+          if (has) return this.#readFile(entry, found, source, { ...options, batchBytesMax: Infinity })
           this.#empty = false
           this.#resume(entry, found, read)
         })

@@ -11,6 +11,7 @@ import {
   type Replicas
 } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
+import { findByTime } from './find-by-time.ts'
 import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
@@ -33,8 +34,12 @@ export class PartitionQueries {
       case OffsetSpec.latest:
         return latest(led, readCommitted)
       case OffsetSpec.earliest:
+        return at(led, led.log.logStartOffset)
       case OffsetSpec.earliestLocal:
-        return earliest(led)
+        return at(led, led.log.localStartOffset)
+      case OffsetSpec.latestTiered:
+      case OffsetSpec.earliestPendingUpload:
+        return endOfTier(led, entry.timestamp)
       default:
         return this.#byTimestamp(entry, led, readCommitted)
     }
@@ -67,9 +72,7 @@ export class PartitionQueries {
     const upTo = readableEnd(led.log, readCommitted)
     const { timestamp } = entry
     try {
-      const found = await (timestamp === OffsetSpec.maxTimestamp
-        ? led.log.maxTimestampOffset(upTo)
-        : led.log.offsetForTimestamp(TimestampMs(timestamp), upTo))
+      const found = await findByTime(led.log, this.#context.coldRecordsOf, { timestamp, upTo })
       const now = this.#partitions.findLed(entry.topicId, entry.partition, entry.currentLeaderEpoch)
       if (!now.ok) return withoutOffset(now.errorCode)
       return found === undefined ? notFound(led) : foundAt(found)
@@ -104,8 +107,15 @@ function latest({ leader, log }: Led, readCommitted: boolean): ListOffsetOutcome
   return { errorCode: ErrorCode.NONE, offset, timestampMs: NO_TIMESTAMP, leaderEpoch: leader.leaderEpoch }
 }
 
-function earliest({ log }: Led): ListOffsetOutcome {
-  const offset = log.logStartOffset
+/** The last offset in the tier (KIP-1005), or the first that is not (KIP-1023). */
+function endOfTier(led: Led, spec: number): ListOffsetOutcome {
+  const { tierEndOffset, logStartOffset } = led.log
+  if (tierEndOffset < 0) return withoutOffset(ErrorCode.NONE)
+  if (spec === OffsetSpec.earliestPendingUpload) return at(led, Offset(Math.max(tierEndOffset, logStartOffset)))
+  return tierEndOffset > logStartOffset ? at(led, Offset(tierEndOffset - 1)) : withoutOffset(ErrorCode.NONE)
+}
+
+function at({ log }: Led, offset: Offset): ListOffsetOutcome {
   const leaderEpoch = log.epochForOffset(offset)
   return { errorCode: ErrorCode.NONE, offset, timestampMs: NO_TIMESTAMP, leaderEpoch }
 }

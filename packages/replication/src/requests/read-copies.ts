@@ -30,6 +30,8 @@ async function readCopy(partitions: HostedPartitions, entry: FetchEntry, bytesLe
   if (fetchOffset < log.logStartOffset || fetchOffset > log.logEndOffset) {
     return { ...fetched(log, noRecords), errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }
   }
+  if (fetchOffset < log.localStartOffset)
+    return { ...fetched(log, noRecords), errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE }
   const upTo = readableEnd(log, false)
   if (bytesLeft <= 0 || fetchOffset >= upTo) return fetched(log, noRecords)
   try {

@@ -6,6 +6,7 @@ import { compareLogs, truncationPoint, type EpochHistory } from '../../src/core/
 function log(epochs: readonly (readonly [number, number])[], end: number, start = 0): EpochHistory {
   return {
     logStartOffset: Offset(start),
+    localStartOffset: Offset(start),
     logEndOffset: Offset(end),
     endOffsetForEpoch: (wanted) => {
       const at = epochs.findLastIndex(([epoch]) => epoch <= wanted)

@@ -1,7 +1,7 @@
 // Generated from proto/replication.proto by `npm run -w @gregor/rpc generate`. Do not edit.
 import type { Reader } from 'protobufjs/minimal.js'
 import { codec, type Codec } from '../wire/codec.ts'
-import { checkEnd, readBytes, readEnd, readSint64 } from '../wire/wire-reader.ts'
+import { checkEnd, noBytes, readBytes, readEnd, readSint64 } from '../wire/wire-reader.ts'
 import { sizeBytes, sizeInt32, sizeNested, sizePacked, sizeSint32, sizeSint64, sizeString, sizeUint32, type WireWriter } from '../wire/wire-writer.ts'
 
 export interface FollowerMessage {
@@ -391,10 +391,14 @@ export interface Push {
   readonly resetTo: number | undefined
   /** A Kafka error code: not leader, unknown topic, fenced or unknown leader epoch … */
   readonly errorCode: number | undefined
+  /** The follower leaves out what the tier has: empty the log, restart after it, follow anew. It keeps the log start. */
+  readonly afterTier: AfterTier | undefined
   readonly highWatermark: number
   readonly logStartOffset: number
   /** `records` is only a part of what is pushed, which is too large for one message. Only for followers that take parts. */
   readonly part: RecordsPart | undefined
+  /** All records from the log start up to here are in the tier; 0 = unknown, or there is none. */
+  readonly tierEndOffset: number
 }
 export interface PushInput {
   readonly handle?: number | undefined
@@ -404,9 +408,11 @@ export interface PushInput {
   readonly divergence?: DivergenceInput | undefined
   readonly resetTo?: number | undefined
   readonly errorCode?: number | undefined
+  readonly afterTier?: AfterTierInput | undefined
   readonly highWatermark?: number | undefined
   readonly logStartOffset?: number | undefined
   readonly part?: RecordsPartInput | undefined
+  readonly tierEndOffset?: number | undefined
 }
 function sizePush(message: PushInput): number {
   let size = 0
@@ -417,9 +423,11 @@ function sizePush(message: PushInput): number {
   if (message.divergence !== undefined) size += 1 + sizeNested(sizeDivergence(message.divergence))
   if (message.resetTo !== undefined) size += 1 + sizeSint64(message.resetTo)
   if (message.errorCode !== undefined) size += 1 + sizeInt32(message.errorCode)
+  if (message.afterTier !== undefined) size += 2 + sizeNested(sizeAfterTier(message.afterTier))
   if (message.highWatermark !== undefined && message.highWatermark !== 0) size += 1 + sizeSint64(message.highWatermark)
   if (message.logStartOffset !== undefined && message.logStartOffset !== 0) size += 1 + sizeSint64(message.logStartOffset)
   if (message.part !== undefined) size += 2 + sizeNested(sizeRecordsPart(message.part))
+  if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) size += 2 + sizeSint64(message.tierEndOffset)
   return size
 }
 function writePush(message: PushInput, writer: WireWriter): void {
@@ -445,6 +453,10 @@ function writePush(message: PushInput, writer: WireWriter): void {
   if (message.errorCode !== undefined) {
     writer.uint32(56).int32(message.errorCode)
   }
+  if (message.afterTier !== undefined) {
+    writer.uint32(170).uint32(sizeAfterTier(message.afterTier))
+    writeAfterTier(message.afterTier, writer)
+  }
   if (message.highWatermark !== undefined && message.highWatermark !== 0) {
     writer.uint32(64).sint64(message.highWatermark)
   }
@@ -455,6 +467,9 @@ function writePush(message: PushInput, writer: WireWriter): void {
     writer.uint32(162).uint32(sizeRecordsPart(message.part))
     writeRecordsPart(message.part, writer)
   }
+  if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) {
+    writer.uint32(176).sint64(message.tierEndOffset)
+  }
 }
 function readPush(reader: Reader, end: number): Push {
   let handle = 0
@@ -464,9 +479,11 @@ function readPush(reader: Reader, end: number): Push {
   let divergence: Divergence | undefined
   let resetTo: number | undefined
   let errorCode: number | undefined
+  let afterTier: AfterTier | undefined
   let highWatermark = 0
   let logStartOffset = 0
   let part: RecordsPart | undefined
+  let tierEndOffset = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -481,19 +498,23 @@ function readPush(reader: Reader, end: number): Push {
         break
       case 34:
         records = readBytes(reader)
-        divergence = resetTo = errorCode = undefined
+        divergence = resetTo = errorCode = afterTier = undefined
         break
       case 42:
         divergence = readDivergence(reader, readEnd(reader))
-        records = resetTo = errorCode = undefined
+        records = resetTo = errorCode = afterTier = undefined
         break
       case 48:
         resetTo = readSint64(reader)
-        records = divergence = errorCode = undefined
+        records = divergence = errorCode = afterTier = undefined
         break
       case 56:
         errorCode = reader.int32()
-        records = divergence = resetTo = undefined
+        records = divergence = resetTo = afterTier = undefined
+        break
+      case 170:
+        afterTier = readAfterTier(reader, readEnd(reader))
+        records = divergence = resetTo = errorCode = undefined
         break
       case 64:
         highWatermark = readSint64(reader)
@@ -504,14 +525,116 @@ function readPush(reader: Reader, end: number): Push {
       case 162:
         part = readRecordsPart(reader, readEnd(reader))
         break
+      case 176:
+        tierEndOffset = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, highWatermark, logStartOffset, part }
+  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, highWatermark, logStartOffset, part, tierEndOffset }
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
+
+/** What a log needs to know of the records that it leaves out (KIP-405). */
+export interface AfterTier {
+  readonly endOffset: number
+  readonly epochs: readonly EpochStart[]
+  /** As in a .snapshot file. */
+  readonly producerSnapshot: Buffer
+}
+export interface AfterTierInput {
+  readonly endOffset?: number | undefined
+  readonly epochs?: readonly EpochStartInput[] | undefined
+  readonly producerSnapshot?: Uint8Array | undefined
+}
+function sizeAfterTier(message: AfterTierInput): number {
+  let size = 0
+  if (message.endOffset !== undefined && message.endOffset !== 0) size += 1 + sizeSint64(message.endOffset)
+  for (const one of message.epochs ?? []) size += 1 + sizeNested(sizeEpochStart(one))
+  if (message.producerSnapshot !== undefined && message.producerSnapshot.length > 0) size += 1 + sizeBytes(message.producerSnapshot)
+  return size
+}
+function writeAfterTier(message: AfterTierInput, writer: WireWriter): void {
+  if (message.endOffset !== undefined && message.endOffset !== 0) {
+    writer.uint32(8).sint64(message.endOffset)
+  }
+  for (const one of message.epochs ?? []) {
+    writer.uint32(18).uint32(sizeEpochStart(one))
+    writeEpochStart(one, writer)
+  }
+  if (message.producerSnapshot !== undefined && message.producerSnapshot.length > 0) {
+    writer.uint32(26).bytes(message.producerSnapshot)
+  }
+}
+function readAfterTier(reader: Reader, end: number): AfterTier {
+  let endOffset = 0
+  const epochs: EpochStart[] = []
+  let producerSnapshot: Buffer = noBytes
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        endOffset = readSint64(reader)
+        break
+      case 18:
+        epochs.push(readEpochStart(reader, readEnd(reader)))
+        break
+      case 26:
+        producerSnapshot = readBytes(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { endOffset, epochs, producerSnapshot }
+}
+export const AfterTier: Codec<AfterTier, AfterTierInput> = codec({ size: sizeAfterTier, write: writeAfterTier, read: readAfterTier })
+
+export interface EpochStart {
+  readonly epoch: number
+  readonly startOffset: number
+}
+export interface EpochStartInput {
+  readonly epoch?: number | undefined
+  readonly startOffset?: number | undefined
+}
+function sizeEpochStart(message: EpochStartInput): number {
+  let size = 0
+  if (message.epoch !== undefined && message.epoch !== 0) size += 1 + sizeSint32(message.epoch)
+  if (message.startOffset !== undefined && message.startOffset !== 0) size += 1 + sizeSint64(message.startOffset)
+  return size
+}
+function writeEpochStart(message: EpochStartInput, writer: WireWriter): void {
+  if (message.epoch !== undefined && message.epoch !== 0) {
+    writer.uint32(8).sint32(message.epoch)
+  }
+  if (message.startOffset !== undefined && message.startOffset !== 0) {
+    writer.uint32(16).sint64(message.startOffset)
+  }
+}
+function readEpochStart(reader: Reader, end: number): EpochStart {
+  let epoch = 0
+  let startOffset = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        epoch = reader.sint32()
+        break
+      case 16:
+        startOffset = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { epoch, startOffset }
+}
+export const EpochStart: Codec<EpochStart, EpochStartInput> = codec({ size: sizeEpochStart, write: writeEpochStart, read: readEpochStart })
 
 export interface RecordsPart {
   /** Where the part belongs among the records: the next one goes on where this one ends. 0 = what came before is void. */

@@ -27,8 +27,8 @@ export async function readCopies(
   const read = await readLog(replicas, key, { fetchOffset, maxBytes: BYTES_MAX, readCommitted: false })
   const records = new Map<number, KafkaRecord>()
   if (read.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return ok({ records, lastOffset: fetchOffset })
-  // A new leader does not know at once what is committed.
-  if (read.errorCode !== ErrorCode.NONE || fetchOffset >= read.highWatermark) {
+  // A new leader does not know at once what is committed, and records from the tier take their time.
+  if (read.errorCode !== ErrorCode.NONE || read.records.length === 0) {
     const reason = errorInfo(read.errorCode || ErrorCode.OFFSET_NOT_AVAILABLE).message
     return err({ problem: `the record at offset ${fetchOffset} cannot be read: ${reason}`, passes: true })
   }

@@ -29,10 +29,6 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
   ]),
   ...group('tiered storage is not supported yet. Use log dirs that are large enough for the retention.', [
     ['follower.fetch.last.tiered.offset.enable', 'boolean', false, { dynamic: true }],
-    ['log.local.retention.bytes', 'long', -2, { dynamic: true }],
-    ['log.local.retention.ms', 'long', -2, { dynamic: true }],
-    ['log.remote.copy.lag.bytes', 'long', -1, { dynamic: true }],
-    ['log.remote.copy.lag.ms', 'long', 0, { dynamic: true }],
     ['remote.fetch.max.wait.ms', 'int', 500, { dynamic: true }],
     ['remote.list.offsets.request.timeout.ms', 'long', 30_000, { dynamic: true }],
     ['remote.log.index.file.cache.total.size.bytes', 'long', 1_073_741_824, { dynamic: true }],

@@ -1,0 +1,44 @@
+import { join } from 'node:path'
+import { type Offset, TimestampMs } from '@gregor/base'
+import { formatEpochCheckpoint } from '../checkpoint.ts'
+import { writeSnapshot } from '../flush/save-log.ts'
+import { LEADER_EPOCH_FILE } from '../layout.ts'
+import { LeaderEpochCache } from '../leader-epoch-cache.ts'
+import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { type CutOptions, resetLog } from '../remove/truncate-log.ts'
+import { Segment } from '../segment/segment.ts'
+import type { LogPrefix } from './types.ts'
+
+/**
+ * Empties a log, and lets it go on after a prefix that is in the tier. One rename decides: until then a start finds an empty log,
+ * and drops the epochs and the snapshot that lie beyond its end.
+ */
+export async function restartAfter(
+  state: LogState,
+  services: LogServices,
+  { prefix, logStartOffset, ...options }: CutOptions & { readonly prefix: LogPrefix; readonly logStartOffset: Offset }
+): Promise<void> {
+  const { endOffset, producerSnapshot: snapshot } = prefix
+  await resetLog(state, services, logStartOffset, options)
+  if (endOffset <= logStartOffset) return
+  const epochs = new LeaderEpochCache(prefix.epochs)
+  epochs.truncateFromStart(logStartOffset)
+  await writeSnapshot(state, services, { endOffset, snapshot })
+  await services.fileSystem.replaceFile(join(state.folder, LEADER_EPOCH_FILE), formatEpochCheckpoint(epochs.entries))
+  const first = new Segment({
+    folder: state.folder,
+    baseOffset: endOffset,
+    createdMs: TimestampMs(services.clock.wallMs())
+  })
+  await services.files.forget(activeSegment(state).path)
+  await services.fileSystem.rename(activeSegment(state).path, first.path)
+  await services.fileSystem.syncFolder(state.folder)
+  first.nameDurable = true
+  state.segments[0] = first
+  state.generation++
+  state.logEndOffset = state.flushedOffset = state.syncedOffset = state.highWatermark = state.tierEndOffset = endOffset
+  for (const { epoch, startOffset } of epochs.entries) state.epochs.assign(epoch, startOffset)
+  state.producers.restore(decodeProducerSnapshot(snapshot) ?? [])
+  await options.saveCheckpoints()
+}
