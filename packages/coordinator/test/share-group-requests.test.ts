@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import type { DescribeShareGroupOffsetsRequestTopic } from '@gregor/protocol/messages/describe-share-group-offsets'
-import type { LagPorts } from '../src/lag/lag-meter.ts'
+import type { LagPorts } from '../src/lag/ports.ts'
 import { client, CoordinatorStory, loaded } from './support/coordinator-story.ts'
 import { unavailable } from './support/share-story.ts'
 
@@ -121,7 +121,9 @@ test('with share.version 0 every request says so, and nothing is written', async
     shareGroups.alterOffsets({ groupId: 'g', topics }),
     shareGroups.deleteOffsets({ groupId: 'g', topics })
   ])
-  expect(responses).toMatchObject(Array(5).fill({ errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: 'off' }))
+  expect(responses).toMatchObject(
+    responses.map(() => ({ errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: 'off' }))
+  )
   story.time.advance(0)
   expect(story.log.pending).toEqual([])
 })

@@ -105,16 +105,19 @@ export class GroupContext {
     this.effects.push({ type: 'event', event: task })
   }
 
-  private completionOf({ answers = [], whenComplete }: GroupCompletion): Completion<GroupEffect> {
-    if (whenComplete === undefined) return { answers }
+  /** Makes a function that takes a step later, in a context of its own, and returns the effects. */
+  later<Result>(
+    step: (context: GroupContext, result: Result) => void
+  ): (result: Result, now: Now) => readonly GroupEffect[] {
     const { state, options } = this
-    return {
-      answers,
-      whenComplete(errorCode, now) {
-        const context = new GroupContext(state, options, now)
-        whenComplete(context, errorCode)
-        return context.effects
-      }
+    return (result, now) => {
+      const context = new GroupContext(state, options, now)
+      step(context, result)
+      return context.effects
     }
+  }
+
+  private completionOf({ answers = [], whenComplete }: GroupCompletion): Completion<GroupEffect> {
+    return whenComplete === undefined ? { answers } : { answers, whenComplete: this.later(whenComplete) }
   }
 }

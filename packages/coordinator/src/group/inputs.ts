@@ -15,7 +15,7 @@ import type { OffsetFetchRequestGroup, OffsetFetchResponseGroup } from '@gregor/
 import type { SyncGroupRequest, SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/protocol/messages/txn-offset-commit'
 import type { RequestId, EndTransactionMarker } from '../runtime/core.ts'
-import type { ClassicStep } from './consumer/soft-state.ts'
+import type { ClassicStep, ConsumerSessionTimer } from './consumer/soft-state.ts'
 import type { HistoryEvent } from './history.ts'
 import type { ShareInput } from './share/inputs.ts'
 
@@ -185,7 +185,7 @@ export type GroupInput =
     }
   | { readonly type: 'join-timer'; readonly groupId: string }
   | { readonly type: 'sync-timer'; readonly groupId: string; readonly generation: number }
-  | { readonly type: 'consumer-session-timer'; readonly groupId: string; readonly memberId: string }
+  | ConsumerSessionTimer
   | {
       readonly type: 'consumer-rebalance-timer'
       readonly groupId: string

@@ -1,5 +1,11 @@
-import type { GroupContext } from './context.ts'
-import type { GroupInput } from './inputs.ts'
+import type { Now } from '../runtime/core.ts'
+
+/** What sessions need of the context in which an input is handled. */
+interface Timers<Input> {
+  readonly now: Now
+  setTimer(delayMs: number, input: Input): number
+  cancelTimer(timer: number | undefined): void
+}
 
 /** When a member's session ends if it sends nothing until then. A timer that fires earlier is set again. */
 interface Session {
@@ -9,11 +15,11 @@ interface Session {
 }
 
 /** The sessions of the members of a consumer group or a share group. */
-export class MemberSessions {
+export class MemberSessions<Input> {
   private readonly sessions = new Map<string, Session>()
-  private readonly timerInput: (memberId: string) => GroupInput
+  private readonly timerInput: (memberId: string) => Input
 
-  constructor(timerInput: (memberId: string) => GroupInput) {
+  constructor(timerInput: (memberId: string) => Input) {
     this.timerInput = timerInput
   }
 
@@ -23,7 +29,7 @@ export class MemberSessions {
   }
 
   /** Usually this only moves the deadline, which the active timer checks when it fires. */
-  extend(context: GroupContext, memberId: string, timeoutMs: number): void {
+  extend(context: Timers<Input>, memberId: string, timeoutMs: number): void {
     const deadlineMs = context.now.monotonicMs + timeoutMs
     const session = this.sessions.get(memberId)
     if (session !== undefined && session.timerAtMs <= deadlineMs) {
@@ -35,7 +41,7 @@ export class MemberSessions {
   }
 
   /** The member's timer has fired. Returns whether its session is over. */
-  onTimer(context: GroupContext, memberId: string): boolean {
+  onTimer(context: Timers<Input>, memberId: string): boolean {
     const deadlineMs = this.deadlineOf(memberId)
     if (deadlineMs === undefined) return false
     if (context.now.monotonicMs >= deadlineMs) return this.sessions.delete(memberId)
@@ -43,16 +49,16 @@ export class MemberSessions {
     return false
   }
 
-  end(context: GroupContext, memberId: string): void {
+  end(context: Timers<Input>, memberId: string): void {
     context.cancelTimer(this.sessions.get(memberId)?.timer)
     this.sessions.delete(memberId)
   }
 
-  endAll(context: GroupContext): void {
+  endAll(context: Timers<Input>): void {
     for (const memberId of this.sessions.keys()) this.end(context, memberId)
   }
 
-  private setTimer(context: GroupContext, memberId: string, deadlineMs: number): void {
+  private setTimer(context: Timers<Input>, memberId: string, deadlineMs: number): void {
     const timer = context.setTimer(deadlineMs - context.now.monotonicMs, this.timerInput(memberId))
     this.sessions.set(memberId, { deadlineMs, timer, timerAtMs: deadlineMs })
   }

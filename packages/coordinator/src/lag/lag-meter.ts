@@ -1,26 +1,7 @@
 import type { Clock, Logger, Metrics } from '@gregor/base'
 import { groupCoordinatorMetrics } from '../metrics.ts'
-import type { CommittedPosition, GroupPositions } from './positions.ts'
-
-/** A partition whose leader is asked. */
-interface LagPartition {
-  readonly topic: string
-  readonly partition: number
-}
-
-/** Queries to the leaders of partitions. They reject if the leader cannot be reached. */
-export interface LagPorts {
-  /** Undefined if the partition has no leader or does not exist. */
-  leaderOf(topic: string, partition: number): number | undefined
-  /** The last stable offsets of partitions, in the order of `partitions`; undefined if not known. */
-  stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** The same for their high watermarks. */
-  ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** After how long a topic's records are deleted; Infinity = never. */
-  retentionMs(topic: string): number
-  /** The timestamp of the batch at an offset, or of the oldest one if that is deleted; undefined if not known. */
-  timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
-}
+import { byLeader, type CommittedPosition, type LagPorts } from './ports.ts'
+import type { GroupPositions } from './positions.ts'
 
 interface LagMeterOptions {
   readonly ports: LagPorts
@@ -82,7 +63,7 @@ export class LagMeter {
     )
     const lags = new Map<string, Lag>()
     await Promise.all(
-      Array.from(byLeader(this.options.ports, positions.flat()), async ([leader, own]) => {
+      byLeader(this.options.ports, positions.flat()).map(async ([leader, own]) => {
         for (const [group, lag] of await this.measureAt(leader, own)) lags.set(group, sum(lags.get(group), lag))
       })
     )
@@ -128,21 +109,6 @@ export class LagMeter {
       this.shown.add(group)
     }
   }
-}
-
-/** Partitions without a leader are left out. */
-export function byLeader<Partition extends LagPartition>(
-  ports: LagPorts,
-  partitions: readonly Partition[]
-): ReadonlyMap<number, readonly Partition[]> {
-  const leaders = new Map<number, Partition[]>()
-  for (const partition of partitions) {
-    const leader = ports.leaderOf(partition.topic, partition.partition)
-    if (leader === undefined) continue
-    if (!leaders.has(leader)) leaders.set(leader, [])
-    leaders.get(leader)!.push(partition)
-  }
-  return leaders
 }
 
 type Position = CommittedPosition & { readonly group: string }

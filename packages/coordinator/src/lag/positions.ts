@@ -2,15 +2,8 @@ import { GroupStateName } from '../group/classic/classic-group.ts'
 import { GroupCore } from '../group/group-core.ts'
 import { groupStateOf } from '../group/groups.ts'
 import type { GroupRuntime } from '../group/measure.ts'
+import type { CommittedPosition } from './ports.ts'
 import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
-
-export interface CommittedPosition {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-  /** Records after the offset with which a share group is done. */
-  readonly doneCount?: number
-}
 
 /** The committed positions of a group. */
 export interface GroupPositions {

@@ -9,8 +9,7 @@ import type { TopicsView } from '../group/cluster-view.ts'
 import { type Assignment, assignmentOf, intersect, namedLists, partitionsIn } from '../group/consumer/assignment.ts'
 import { stateKey } from '../group/share/state-calls.ts'
 import type { ShareStates, StateSummary } from '../share/share-states.ts'
-import { byLeader, type LagPorts } from './lag-meter.ts'
-import type { CommittedPosition } from './positions.ts'
+import { byLeader, type CommittedPosition, type LagPorts } from './ports.ts'
 
 export interface ShareOffsetPorts {
   readonly topics: TopicsView
@@ -79,7 +78,7 @@ async function readEnds(
   starts: readonly Start[]
 ): Promise<ReadonlyMap<Start, number | undefined>> {
   if (lag === undefined) return new Map()
-  const answers = Array.from(byLeader(lag, starts), async ([leader, own]) => {
+  const answers = byLeader(lag, starts).map(async ([leader, own]) => {
     const ends = await lag.ends(leader, own).catch(() => [])
     return own.map((start, index) => [start, ends[index]] as const)
   })

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { noMetrics, silentLogger, type Gauge, type Metrics } from '@gregor/base'
-import { LagMeter, type LagPorts } from '../../src/lag/lag-meter.ts'
+import { LagMeter } from '../../src/lag/lag-meter.ts'
+import type { LagPorts } from '../../src/lag/ports.ts'
 import type { GroupPositions } from '../../src/lag/positions.ts'
 
 /** Gauges by name and group. */

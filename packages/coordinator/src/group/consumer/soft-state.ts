@@ -1,6 +1,12 @@
 import type { CommittedAnswer } from '../../runtime/core.ts'
 import { MemberSessions } from '../member-sessions.ts'
 
+export interface ConsumerSessionTimer {
+  readonly type: 'consumer-session-timer'
+  readonly groupId: string
+  readonly memberId: string
+}
+
 /** The request that a member of the classic protocol has to send next: JoinGroup or SyncGroup. */
 export type ClassicStep = 'join' | 'sync'
 
@@ -11,7 +17,7 @@ interface ClassicDeadline {
 
 /** The soft state of a consumer group, which a failover may lose. */
 export interface ConsumerSoftState {
-  readonly sessions: MemberSessions
+  readonly sessions: MemberSessions<ConsumerSessionTimer>
   /** Timers of members that have to give up partitions. */
   readonly rebalances: Map<string, number>
   /** The requests that members of the classic protocol have to send next, with their timers. */

@@ -32,7 +32,6 @@ export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInpu
   if ('errorCode' in group) return refuse(group)
   if (waitForJob(context, groupId, { input, refuse })) return
   const { topics, starts } = plan(context, input)
-  if (starts.length === 0) return context.respond(requestId, responseOf(topics, []))
   const { records, calls } = initializationOf(context, group, starts)
   startJob(context, groupId, {
     records,

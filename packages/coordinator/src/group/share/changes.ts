@@ -77,7 +77,7 @@ export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0):
 }
 
 /** Drops the soft state of a group that was deleted, or not created after all. */
-export function forgetIfGone(context: GroupContext, groupId: string): void {
+function forgetIfGone(context: GroupContext, groupId: string): void {
   const { shareGroups, shareSoftState } = context.state
   const soft = shareSoftState.get(groupId)
   if (shareGroups.get(groupId) !== undefined || soft?.job !== undefined) return

@@ -22,9 +22,8 @@ export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput
   const creates = memberEpoch === MemberEpoch.joining
   const group = checkShareHeartbeat(request) ?? openShareGroup(context, groupId, { creates })
   if ('errorCode' in group) return refuse(group)
-  // The group stays empty while an administrator changes its offsets.
-  const isAdministered = context.state.shareSoftState.get(groupId)?.job?.refuse !== undefined
-  if (isAdministered && waitForJob(context, groupId, { input, refuse })) return
+  const staysEmpty = context.state.shareSoftState.get(groupId)?.job?.isRequested === true
+  if (staysEmpty && waitForJob(context, groupId, { input, refuse })) return
   const problem = checkShareMember(group, request, context.settings['group.share.max.size'])
   if (problem !== undefined) return refuse(problem)
   if (memberEpoch !== MemberEpoch.leaving) return stay(context, group, input)

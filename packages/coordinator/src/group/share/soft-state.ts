@@ -1,11 +1,25 @@
+import type { Effect, Now } from '../../runtime/core.ts'
+import type { GroupOutput } from '../events.ts'
 import type { GroupInput } from '../inputs.ts'
 import { MemberSessions } from '../member-sessions.ts'
+import type { GroupRecord } from '../records.ts'
 import type { HeldAnswerInput } from './inputs.ts'
-import type { RunningJob } from './state-jobs.ts'
+import type { CallOutcome, StateTask } from './state-calls.ts'
+
+export interface RunningJob {
+  readonly task: StateTask
+  /** An administrator has asked for it. The group stays empty until it ends. */
+  readonly isRequested: boolean
+  readonly finish: (
+    outcomes: readonly CallOutcome[],
+    now: Now
+  ) => readonly Effect<GroupRecord, GroupInput, GroupOutput>[]
+  timer?: number
+}
 
 /** The soft state of a share group, which a failover may lose. */
 export interface ShareSoftState {
-  readonly sessions: MemberSessions
+  readonly sessions: MemberSessions<GroupInput>
   /** Heartbeats whose answers wait for the states of their partitions, by member id. */
   readonly held: Map<string, { readonly timer: number; readonly input: HeldAnswerInput }>
   /** The one change to the group's states that is under way. */

@@ -7,7 +7,8 @@ import { appendShareChange, planUpkeep } from './changes.ts'
 import type { TaskDoneInput } from './inputs.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
-import type { CallOutcome, StateCall, StateTask } from './state-calls.ts'
+import type { RunningJob } from './soft-state.ts'
+import type { CallOutcome, StateCall } from './state-calls.ts'
 
 const JOB_TIMEOUT_MS = 30_000
 const WAITING_MAX = 1000
@@ -22,23 +23,21 @@ interface StateJob {
   readonly calls: readonly StateCall[]
   /** `outcomes` are in the order of the calls. */
   readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
-  /** Answers an administrator if the log refuses the records. Members do not join during a job that has this. */
+  /** Answers an administrator if the log refuses the records. A job that the group begins itself has none. */
   readonly refuse?: (context: GroupContext, refusal: Refusal) => void
 }
 
-export interface RunningJob extends Pick<StateJob, 'finish' | 'refuse'> {
-  readonly task: StateTask
-  timer?: number
-}
-
-export function startJob(context: GroupContext, groupId: string, { records, calls, ...rest }: StateJob): void {
-  const task: StateTask = { type: 'share-task', group: groupId, calls }
-  const job: RunningJob = { ...rest, task }
+export function startJob(context: GroupContext, groupId: string, { records, calls, finish, refuse }: StateJob): void {
+  const job: RunningJob = {
+    task: { type: 'share-task', group: groupId, calls },
+    isRequested: refuse !== undefined,
+    finish: context.later((next, outcomes) => finish(next, next.state.shareGroups.get(groupId)!, outcomes))
+  }
   context.shareSoftStateOf(groupId).job = job
   appendShareChange(context, groupId, records, {
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) return call(next, job)
-      job.refuse?.(next, refusalOf(groupAppendError(errorCode)))
+      refuse?.(next, refusalOf(groupAppendError(errorCode)))
       return endJob(next, groupId)
     }
   })
@@ -59,7 +58,7 @@ export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneIn
   context.cancelTimer(soft.job.timer)
   for (const { stateEpoch = 0 } of outcomes) soft.foreignStateEpoch = Math.max(soft.foreignStateEpoch, stateEpoch)
   noteFailure(context, groupId, firstFailure(outcomes))
-  soft.job.finish(context, context.state.shareGroups.get(groupId)!, outcomes)
+  context.effects.push(...soft.job.finish(outcomes, context.now))
   endJob(context, groupId)
 }
 

@@ -207,7 +207,7 @@ describe('among other groups', () => {
       story.alter({ t: [1] }).response,
       story.forget('t').response
     ]
-    expect(responses).toMatchObject(Array(4).fill(refusal))
+    expect(responses).toMatchObject(responses.map(() => refusal))
   })
 })
 

@@ -20,7 +20,13 @@ const membersOf = (subscriptions: readonly Iterable<string>[], before: Target = 
   }))
 
 function assignEqual(memberCount: number, partitions: Assignment, before?: Target): Target {
-  return shareAssignors.simple(membersOf(Array(memberCount).fill([...partitions.keys()]), before), partitions)
+  return shareAssignors.simple(
+    membersOf(
+      Array.from({ length: memberCount }, () => partitions.keys()),
+      before
+    ),
+    partitions
+  )
 }
 
 /** How many partitions the members that stay have lost. */
@@ -70,7 +76,7 @@ test('with unequal subscriptions each partition has a subscriber, and each subsc
       expect(own.length > 0).toBe(all.length > 0)
     }
     expect(new Set([...target.values()].flatMap(namesIn))).toEqual(new Set([...possible.values()].flatMap(namesIn)))
-    expect(shareAssignors.simple(members.toReversed(), new Map([...partitions].reverse()))).toEqual(target)
+    expect(shareAssignors.simple(members.toReversed(), new Map([...partitions].toReversed()))).toEqual(target)
   })
   fc.assert(property)
 })
