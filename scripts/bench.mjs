@@ -66,7 +66,7 @@ const benchmarks = {
   security: { title: 'security, times the processor time', run: () => runSecurity({ seconds }) },
   host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
   cores: { title: 'hosts × cores, simulated', run: runCores },
-  console: { title: 'the console', run: () => runConsole({ seconds }) },
+  console: { title: 'the console', run: runConsole },
   queue: { title: 'queues', run: () => runQueue({ seconds, profileFolder }) }
 }
 const allParts = Object.keys(benchmarks)

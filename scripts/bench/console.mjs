@@ -1,15 +1,22 @@
+import { once } from 'node:events'
+import { request } from 'node:http'
+import { setTimeout as pause } from 'node:timers/promises'
 import { buildRecordBatch } from '../../packages/protocol/dist/index.js'
 import { CreateTopicsApi } from '../../packages/protocol/dist/messages/create-topics.js'
 import { launchChromium } from '../console/chromium.mjs'
 import { startCluster } from './cluster.mjs'
 import { withConnection } from './connection.mjs'
 import { requestOf, sendBursts } from './latency.mjs'
-import { medians } from './measured.mjs'
+import { medians, rounded } from './measured.mjs'
 import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-const PHASES = 9
-const PHASE_SECONDS_MAX = 1.5
+/** The p99 of one phase often is half or twice that of the next. */
+const ROUNDS = 31
+const PHASE_SECONDS = 1
+/** Before each phase. In one as short as these, to open or close an HTTP connection would be all of the slowest hundredth. */
+const SETTLE_SECONDS = 0.2
+const LONE_SCAN_SECONDS = 5
 /** With 60 records each, 128 MB. */
 const SCANNED_BATCHES = 8000
 const RECORDS_PER_BATCH = 60
@@ -18,13 +25,11 @@ const TOPICS_AT_ONCE = 500
 const VISITS = 5
 
 /** What a search in the console costs the producers of the same broker, and how long a list of 5,000 topics takes. */
-export async function runConsole({ seconds }) {
+export async function runConsole() {
   const cluster = await startCluster({ brokers: 1 })
   const url = `http://127.0.0.1:${cluster.adminPorts[0]}/console/`
   try {
-    const scanning = await withConnection(cluster.ports[0], (connection) =>
-      besideScan(cluster, connection, url, Math.min(seconds, PHASE_SECONDS_MAX))
-    )
+    const scanning = await withConnection(cluster.ports[0], (connection) => besideScan(cluster, connection, url))
     await withConnection(cluster.ports[0], createManyTopics)
     return { ...scanning, ...(await topicList(url)) }
   } finally {
@@ -32,30 +37,38 @@ export async function runConsole({ seconds }) {
   }
 }
 
-/** 20,000 records a second, in phases with and without a scan by turns, so that a drift of the machine hits both. */
-async function besideScan(cluster, connection, url, seconds) {
+/**
+ * 20,000 records a second, in phases with and without a scan by turns, so that a drift of the machine hits both. The control is a
+ * second phase without a scan: its distance from 100 % is noise.
+ */
+async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(
     connection,
     await createTopic(cluster, { name: 'scanned', partitions: 1, replicas: 1 })
   )
   const { topicId } = await createTopic(cluster, { name: 'written', partitions: 1, replicas: 1 })
   const p99 = async (duration) => {
-    const latencies = await sendBursts([{ connection, request: requestOf(topicId, 0, 10) }], duration)
+    const targets = [{ connection, request: requestOf(topicId, 0, 10) }]
+    await sendBursts(targets, SETTLE_SECONDS)
+    const latencies = await sendBursts(targets, duration)
     return latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)]
   }
   await duringScan(url, () => p99(3))
-  const phases = []
-  while (phases.length < PHASES) {
-    const alone = await p99(seconds)
-    const { result: beside, records } = await duringScan(url, () => p99(seconds))
-    phases.push({
+  const rounds = []
+  while (rounds.length < ROUNDS) {
+    const alone = await p99(PHASE_SECONDS)
+    const { result: beside, records } = await duringScan(url, () => p99(PHASE_SECONDS))
+    const control = await p99(PHASE_SECONDS)
+    rounds.push({
       'p99 of producers, ms': alone,
       'p99 of producers beside a scan, ms': beside,
       'p99 beside a scan, % of that without': (100 * beside) / alone,
-      'scan, MB/s': (records * recordBytes) / seconds / 1e6
+      'p99 of the control, % of that without': (100 * control) / alone,
+      'scan beside producers, MB/s': (records * recordBytes) / (SETTLE_SECONDS + PHASE_SECONDS) / 1e6
     })
   }
-  return medians(phases)
+  const { records } = await duringScan(url, () => pause(LONE_SCAN_SECONDS * 1000))
+  return { ...medians(rounds), 'scan alone, MB/s': rounded((records * recordBytes) / LONE_SCAN_SECONDS / 1e6) }
 }
 
 /** Resolves with the bytes of one record. */
@@ -67,9 +80,9 @@ async function fill(connection, { topicId }) {
       value: Buffer.from(JSON.stringify({ id, status: 'paid', note: 'Leave it at the door. '.repeat(10) }))
     }))
   })
-  const request = encodeProduce(topicId, [{ index: 0, records }])
+  const chunks = encodeProduce(topicId, [{ index: 0, records }])
   for (let sent = 0; sent < SCANNED_BATCHES; sent += 50) {
-    await Promise.all(Array.from({ length: 50 }, () => sendProduce(connection, request)))
+    await Promise.all(Array.from({ length: 50 }, () => sendProduce(connection, chunks)))
   }
   return records.length / RECORDS_PER_BATCH
 }
@@ -86,16 +99,14 @@ async function duringScan(url, work) {
   }
   const headers = { 'content-type': 'application/json', 'x-gregor-console': '1' }
   let records = 0
+  // Not by `fetch`: its work for a request would delay the producers, which are in this process.
   async function search() {
     for (;;) {
       const before = records
-      const response = await fetch(`${url}api/topics/scanned/records/scan`, {
-        method: 'POST',
-        headers,
-        body: JSON.stringify(scan),
-        signal: over.signal
-      })
-      for await (const text of response.body.pipeThrough(new TextDecoderStream())) {
+      const asked = request(`${url}api/topics/scanned/records/scan`, { method: 'POST', headers, signal: over.signal })
+      const [response] = await once(asked.end(JSON.stringify(scan)), 'response')
+      asked.on('error', (error) => response.destroy(error))
+      for await (const text of response.setEncoding('utf8')) {
         if (text.includes('error_code')) throw new Error(`the scan failed: ${text}`)
         for (const [, passed] of text.matchAll(/"passed":"(\d+)"/g)) records = before + Number(passed)
       }

@@ -6,7 +6,7 @@ import { CommandError } from '@gregor/cli/faults'
 import { httpErrorOf, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import { type FetchBatches, sliceBytes } from './slices.ts'
+import type { FetchBatches } from './slices.ts'
 
 /** Together long enough for a new leader. */
 const retriesMax = 20
@@ -18,14 +18,14 @@ export function createFetcher(
   topic: TopicImage,
   readCommitted: boolean
 ): FetchBatches {
-  const fetchOnce: FetchBatches = async (partition, offset) => {
+  const fetchOnce: FetchBatches = async (partition, offset, bytesMax) => {
     const name = `${topic.name}-${partition}`
     const leader = node.metadata.image.partition(topic.id, PartitionIndex(partition))?.leader
     if (leader === undefined)
       throw new CommandError(`${name} does not exist`, { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
     if (leader < 0) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` explains it`)
     const connection = await session.cluster.broker(leader)
-    const options = { waitMs: 0, bytesMax: sliceBytes, readCommitted }
+    const options = { waitMs: 0, bytesMax, readCommitted }
     const [fetched] = await fetchRecords(connection, [{ topic: topic.name, partition, offset }], options)
     if (fetched?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       // Retention may pass a reader. What it has deleted is a gap like any other.
@@ -45,10 +45,10 @@ export function createFetcher(
 
   // All partitions share the patience, or each of a dead broker's would be waited for.
   let retries = 0
-  return async (partition, offset) => {
+  return async (partition, offset, bytesMax) => {
     for (let isRetry = false; ; isRetry = true) {
       try {
-        const fetched = await fetchOnce(partition, offset)
+        const fetched = await fetchOnce(partition, offset, bytesMax)
         if (isRetry) retries = 0
         return fetched
       } catch (error) {

@@ -1,27 +1,53 @@
-/** All readers of a broker's console together work this part of the time. The rest is left to its clients. */
-const workShare = 1 / 5
-/** Less while records arrive: a slice delays the requests that meet it, and few may do so if their p99 is to stay. */
-const workShareBesideProducers = 1 / 30
-/** So much work may be done without a rest: a page of records never waits. */
-const burstMs = 150
+import { sliceBytes } from './slices.ts'
+
+interface Gait {
+  /** All readers of a broker's console together work this part of the time. The rest is left to its clients. */
+  readonly share: number
+  /** So much work may be done without a rest. */
+  readonly burstMs: number
+  readonly sliceBytes: number
+}
+
+/** A page of records never waits. */
+const alone: Gait = { share: 1 / 5, burstMs: 150, sliceBytes }
+/** While records arrive: a slice delays the requests that meet it, and few may do so if their p99 is to stay. */
+const besideProducers: Gait = { ...alone, share: 1 / 30 }
+/** A search lasts, so it must not show in any second: its slices delay a request by less than requests differ anyway. */
+const searchBesideProducers: Gait = { ...besideProducers, burstMs: 0, sliceBytes: sliceBytes / 4 }
 /** A longer slice has waited for something, and has not worked. */
 const sliceMsMax = 50
+
+export interface Worked {
+  readonly startMs: number
+  readonly endMs: number
+  /** How many records the broker has taken so far. */
+  readonly recordsIn: number
+  /** Whether the reader has a filter. Without one it ends with its page. */
+  readonly isSearch: boolean
+}
+
+/** How a reader goes on. */
+export interface Stride {
+  readonly restMs: number
+  readonly sliceBytes: number
+}
 
 /** Makes readers rest in proportion to their work. A busy broker takes longer for a slice, so they rest longer there. */
 export class Pace {
   /** Work that may be done without a rest; negative = it was done in advance. */
-  #creditMs = burstMs
+  #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0
 
-  /** Counts a slice, and returns how long to rest after it. `recordsIn`: how many the broker has taken so far. */
-  restAfter(startMs: number, endMs: number, recordsIn: number): number {
-    const share = recordsIn > this.#recordsIn ? workShareBesideProducers : workShare
-    const earnedMs = Math.min(burstMs, this.#creditMs + (endMs - this.#countedMs) * share)
+  /** Counts a slice. */
+  after({ startMs, endMs, recordsIn, isSearch }: Worked): Stride {
+    const beside = isSearch ? searchBesideProducers : besideProducers
+    const gait = recordsIn > this.#recordsIn ? beside : alone
+    const earnedMs = Math.min(gait.burstMs, this.#creditMs + (endMs - this.#countedMs) * gait.share)
     this.#creditMs = earnedMs - Math.min(sliceMsMax, endMs - startMs)
     this.#countedMs = endMs
     this.#recordsIn = recordsIn
-    return Math.max(0, -this.#creditMs / share)
+    return { restMs: Math.max(0, -this.#creditMs / gait.share), sliceBytes: gait.sliceBytes }
   }
 }
 

@@ -2,7 +2,7 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { ScanOrder } from '../answers.ts'
 import type { Span } from './range.ts'
 
-/** One fetch asks for this much, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
+/** One fetch asks for this much at most, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
 export const sliceBytes = 256 << 10
 
 interface Fetched {
@@ -15,7 +15,7 @@ interface Fetched {
   readonly nextOffset: number
 }
 
-export type FetchBatches = (partition: number, offset: number) => Promise<Fetched>
+export type FetchBatches = (partition: number, offset: number, bytesMax: number) => Promise<Fetched>
 
 /** The batches that have the records of a span, as they are stored. */
 export interface Slice {
@@ -33,28 +33,28 @@ const growthMax = 8
 /** Cuts slices off one end of spans. */
 export class Slicer {
   readonly #fetch: FetchBatches
-  /** By partition: how many offsets one fetch is expected to cover. */
-  readonly #steps = new Map<number, number>()
+  /** By partition: how many offsets a fetch is expected to cover for each byte that it asks for. */
+  readonly #stepsPerByte = new Map<number, number>()
 
   constructor(fetch: FetchBatches) {
     this.#fetch = fetch
   }
 
-  next(span: Span, order: ScanOrder): Promise<Slice> {
-    return order === 'oldest' ? this.#first(span) : this.#last(span)
+  next(span: Span, order: ScanOrder, bytesMax = sliceBytes): Promise<Slice> {
+    return order === 'oldest' ? this.#first(span, bytesMax) : this.#last(span, bytesMax)
   }
 
-  async #first(span: Span): Promise<Slice> {
-    const fetched = await this.#fetch(span.partition, span.from)
+  async #first(span: Span, bytesMax: number): Promise<Slice> {
+    const fetched = await this.#fetch(span.partition, span.from, bytesMax)
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
   /** Logs are only read forwards. So this steps back by a guess, and by a smaller one if the fetch falls short of the end. */
-  async #last(span: Span): Promise<Slice> {
+  async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
-    for (let step = this.#steps.get(partition) ?? firstStep; ;) {
+    for (let step = (this.#stepsPerByte.get(partition) ?? firstStep / bytesMax) * bytesMax; ;) {
       const offset = Math.max(span.from, to - Math.ceil(step))
-      const fetched = await this.#fetch(partition, offset)
+      const fetched = await this.#fetch(partition, offset, bytesMax)
       if (fetched.nextOffset < to) {
         step = Math.min(to - fetched.nextOffset, fill * (fetched.nextOffset - offset))
         continue
@@ -62,7 +62,7 @@ export class Slicer {
       if (fetched.startOffset >= to) return sliceOf(fetched, span)
       const from = Math.max(span.from, fetched.startOffset, Math.min(offset, fetched.batches[0]?.baseOffset ?? offset))
       const slice = sliceOf(fetched, { partition, from, to })
-      this.#steps.set(partition, (to - from) * Math.min(growthMax, (fill * sliceBytes) / slice.bytes.length))
+      this.#stepsPerByte.set(partition, (to - from) * Math.min(growthMax / bytesMax, fill / slice.bytes.length))
       return slice
     }
   }

@@ -8,10 +8,11 @@ import type { Filter } from '../work/filter.ts'
 import { type KnownSchema, tagText } from '../work/schema-decoder.ts'
 import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
 import { createFetcher } from './fetcher.ts'
+import type { Stride } from './limits.ts'
 import type { Span } from './range.ts'
 import type { Sift } from './scan.ts'
 import { type Shared, shared } from './shared.ts'
-import { type Slice, Slicer } from './slices.ts'
+import { type Slice, sliceBytes, Slicer } from './slices.ts'
 
 export interface ReadOptions {
   readonly readAs: Task['readAs']
@@ -20,6 +21,7 @@ export interface ReadOptions {
 
 const schemasMax = 500
 const batchBytesMax = 128 << 20
+const unpaced: Stride = { restMs: 0, sliceBytes }
 
 /** Reads records of a topic for one request: it fetches slices, has the worker open them, and rests in between. */
 export class TopicReader {
@@ -30,7 +32,7 @@ export class TopicReader {
   readonly #schemas = new Map<string, KnownSchema>()
   /** No row can show before each partition was read once, so that is done without rests. */
   readonly #begun = new Set<number>()
-  #restMs = 0
+  #stride = unpaced
 
   constructor(request: HttpRequest, topic: TopicImage, options: Partial<ReadOptions> = {}) {
     this.#request = request
@@ -53,10 +55,10 @@ export class TopicReader {
 
   async #read<Own extends Job>(job: Own, span: Span, order: ScanOrder = 'oldest'): Promise<JobResults[Own['kind']]> {
     const { node, caller, session, signal } = this.#request
-    if (this.#restMs > 0) await session.pause(this.#restMs, signal)
+    if (this.#stride.restMs > 0) await session.pause(this.#stride.restMs, signal)
     return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
-      const slice = await this.#slicer.next(span, order)
+      const slice = await this.#slicer.next(span, order, this.#stride.sliceBytes)
       // Once here, and once in the worker.
       const heldBytes = 2 * slice.bytes.length
       node.memory.answers.take(heldBytes)
@@ -64,10 +66,19 @@ export class TopicReader {
         return (await this.#work(job, slice)) as JobResults[Own['kind']]
       } finally {
         node.memory.answers.release(heldBytes)
-        const isPaced = this.#begun.has(span.partition)
-        this.#restMs = isPaced ? this.#shared.pace.restAfter(startMs, node.clock.monotonicMs(), node.recordsIn()) : 0
+        this.#stride = this.#begun.has(span.partition) ? this.#strideAfter(job, startMs) : unpaced
         this.#begun.add(span.partition)
       }
+    })
+  }
+
+  #strideAfter(job: Job, startMs: number): Stride {
+    const { node } = this.#request
+    return this.#shared.pace.after({
+      startMs,
+      endMs: node.clock.monotonicMs(),
+      recordsIn: node.recordsIn(),
+      isSearch: job.kind === 'sift' && (job.filter.search !== '' || job.filter.key !== undefined)
     })
   }
 

@@ -83,9 +83,9 @@ describe('a scan', () => {
 
   test('reads only the end of a log for its newest records', async () => {
     const asked: number[] = []
-    const sift = sifterOf((partition, offset) => {
+    const sift = sifterOf((partition, offset, bytesMax) => {
       asked.push(offset)
-      return fetch(partition, offset)
+      return fetch(partition, offset, bytesMax)
     })
     const report = await scan({ ...plenty, range: parseRange('0:0-1000') }, sift)
     expect(report).toMatchObject({ stop: 'full', rest: '0:0-950', passed: '50', left: '950', reachedMs: 950 })
@@ -110,8 +110,8 @@ describe('a scan', () => {
   })
 
   test('goes on without a partition that cannot be read, and keeps it for later', async () => {
-    const sift = sifterOf((partition, offset) =>
-      partition === 0 ? Promise.reject(new CommandError('no leader')) : fetch(partition, offset)
+    const sift = sifterOf((partition, offset, bytesMax) =>
+      partition === 0 ? Promise.reject(new CommandError('no leader')) : fetch(partition, offset, bytesMax)
     )
     const report = await scan({ ...plenty, range: parseRange('0:0-3,1:0-3') }, sift)
     expect(report).toMatchObject({ stop: 'unreadable', rest: '0:0-3', notes: ['no leader'], rows: { length: 3 } })
