@@ -14,8 +14,9 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 /**
  * Starts brokers (three) with a folder and ports of their own, and waits until they are ready. With `profileFolder` each writes a
  * CPU profile when it ends; `settings` are added to its configs; `onLine` gets the id of a broker and a line that it logs.
- * `command` is the `gregor` command of another build, `node` another Node to run it. `prepare` gets the layout and each broker
- * before the start. Unless it `waits`, the brokers need no admin port. `imports` are files of this folder that they load first.
+ * `command` is the `gregor` command of another build, `compiledFolder` where it keeps its compiled code, `node` another Node to run
+ * it. `prepare` gets the layout and each broker before the start. Unless it `waits`, the brokers need no admin port. `imports` are
+ * files of this folder that they load first.
  */
 export async function startCluster({
   brokers: count = 3,
@@ -23,6 +24,7 @@ export async function startCluster({
   settings = {},
   onLine = () => {},
   command,
+  compiledFolder,
   node,
   prepare = async () => {},
   waits = true,
@@ -40,6 +42,7 @@ export async function startCluster({
   }))
   const environment = {
     ...(node !== undefined && { GREGOR_NODE: node }),
+    ...(compiledFolder !== undefined && { NODE_COMPILE_CACHE: compiledFolder }),
     ...(imports.length > 0 && {
       NODE_OPTIONS: imports.map((file) => `--import ${new URL(file, import.meta.url)}`).join(' ')
     }),

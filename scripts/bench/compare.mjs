@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { batchOf, batchOfCount } from './batches.mjs'
 import { startCluster } from './cluster.mjs'
@@ -23,7 +24,11 @@ const TURNS_OF_PAIR = 60
  */
 export async function runComparison({ commit, node, pairs, limitSeconds }) {
   const sides = [{ name: 'before' }, { name: 'now' }]
-  if (commit !== undefined) sides[0].command = buildOf(commit)
+  if (commit !== undefined) {
+    sides[0].command = buildOf(commit)
+    // In one folder the builds would replace each other's code, and always start as if for the first time.
+    sides[0].compiledFolder = join(sides[0].command, '../../../../.tmp/compiled')
+  }
   if (node !== undefined) sides[0].node = node
   const turnSeconds = Math.min(1, limitSeconds / pairs / TURNS_OF_PAIR)
   const results = []
