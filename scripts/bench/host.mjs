@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { brokerReady } from '../../packages/server/dist/index.js'
 import { medians } from './measured.mjs'
-import { freePortRange } from './ports.mjs'
+import { freePortsOfHost } from './ports.mjs'
 import { processUsage } from './process-usage.mjs'
 import { createTopic } from './topics.mjs'
 
@@ -45,7 +45,7 @@ export async function runHost({ seconds }) {
 /** Runs `work` with a `gregor server` whose brokers have a core each. */
 async function onHost(processes, work) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
-  const [kafkaPort, rpcPort, adminPort] = [await freePortRange(2), await freePortRange(2), await freePortRange(1)]
+  const { kafka: kafkaPort, rpc: rpcPort, admin: adminPort } = await freePortsOfHost(processes)
   const file = join(folder, 'server.properties')
   const settings = [
     'process.roles=broker,controller',

@@ -1,9 +1,25 @@
+import { portStep } from '../../packages/server/dist/host/port-step.js'
 import { portProblem } from '../../packages/server/dist/index.js'
 
 /** Below the range from which the kernel takes ports for outgoing connections, so that none of those can grab ours. */
 const LOWEST = 20_000
 const HIGHEST = 32_000
 const given = new Set()
+
+/**
+ * The first ports for `processes` brokers of one `gregor server`, whose others then follow them. If two of these were close, the
+ * processes would take every second or third port.
+ */
+export async function freePortsOfHost(processes) {
+  for (;;) {
+    const ports = {
+      kafka: await freePortRange(processes),
+      rpc: await freePortRange(processes),
+      admin: await freePortRange(1)
+    }
+    if (portStep([Object.values(ports)]) === 1) return ports
+  }
+}
 
 /** The first of `count` ports in a row that were free just now. */
 export async function freePortRange(count) {

@@ -8,7 +8,7 @@ import { http } from '../support/http.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { writeProperties } from '../support/lone-node.ts'
-import { freePortRange } from '../support/ports.ts'
+import { freePortsOfHost } from '../support/ports.ts'
 import { type Program, startProgram } from '../support/program.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -27,9 +27,9 @@ let bootstrap: string
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'gregor-host-'))
-  const kafkaPort = await freePortRange(count)
-  const rpcPort = await freePortRange(count)
-  adminPort = await freePortRange(1)
+  const kafkaPort = await freePortsOfHost(count)
+  const rpcPort = await freePortsOfHost(count)
+  adminPort = await freePortsOfHost(1)
   file = await writeProperties(folder, {
     'process.roles': 'broker,controller',
     'node.id': '1',

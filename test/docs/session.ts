@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { portProblem } from '@gregor/server'
+import { freePortRange } from '../support/ports.ts'
 import { type RunResult, run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -33,6 +33,7 @@ export async function openSession(): Promise<Session> {
   for (const name of ['package.json', 'node_modules', 'scripts', 'packages', 'deploy', 'docker-compose.yml']) {
     await symlink(join(repository, name), join(folder, name))
   }
+  const freeRow = () => freePortRange(portsOfAPage)
   const first = { kafka: await freeRow(), rpc: await freeRow(), admin: await freeRow() }
   const ports = new Map<string, number>()
   for (const kind of ['kafka', 'rpc', 'admin'] as const) {
@@ -94,15 +95,4 @@ async function interrupt(child: ChildProcess): Promise<void> {
   const patience = setTimeout(() => process.kill(-child.pid!, 'SIGKILL'), 40_000)
   await closed
   clearTimeout(patience)
-}
-
-/** The first of some ports in a row that were free just now. */
-async function freeRow(): Promise<number> {
-  for (let tries = 0; tries < 1_000; tries++) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000)
-    const row = Array.from({ length: portsOfAPage }, (_, index) => port + index)
-    const problems = await Promise.all(row.map((each) => portProblem('127.0.0.1', each)))
-    if (problems.every((problem) => problem === undefined)) return port
-  }
-  throw new Error('no ports are free')
 }

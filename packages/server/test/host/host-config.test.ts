@@ -92,6 +92,7 @@ describe('ports', () => {
   test.each([
     ['are consecutive', ':9092', ':19092', [9092, 9093, 9094]],
     ["of Kafka's own files make room for each other", ':9092', ':9093', [9092, 9094, 9096]],
+    ['that are less than a hundred apart make room, too', ':9092', ':9190', [9092, 9095, 9098]],
     ['of an address in IPv6', '[::1]:9092', '[::1]:19092', [9092, 9093, 9094]]
   ])('%s', (_, clients, peers, expected) => {
     const { processes } = read({

@@ -1,0 +1,19 @@
+// The ports of tests: a mistake here fails some other test once in a while.
+import { expect, test } from '@jest/globals'
+import { portProblem } from '@gregor/server'
+import { portStep } from '../../packages/server/src/host/port-step.ts'
+import { freePortRange, freePorts, freePortsOfHost } from '../support/ports.ts'
+
+test('no port is given twice, and all lie in blocks that no other test file can take', async () => {
+  const [singles, first] = await Promise.all([freePorts(150), freePortRange(3)])
+  const ports = [...singles, first, first + 1, first + 2]
+  expect(new Set(ports).size).toBe(153)
+  for (const block of new Set(ports.map((port) => port - (port % 100)))) {
+    expect(await portProblem('127.0.0.1', block)).toBe('EADDRINUSE')
+  }
+})
+
+test('the processes of a host get consecutive ports', async () => {
+  const listeners = await Promise.all(Array.from({ length: 12 }, () => freePortsOfHost(3)))
+  expect(portStep([listeners])).toBe(1)
+})
