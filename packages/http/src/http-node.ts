@@ -30,6 +30,8 @@ export interface HttpNode {
   readonly metrics: Metrics
   /** How many records producers have written to this broker since its start. */
   readonly recordsIn: () => number
+  /** How many HTTP clients can be connected at once. */
+  readonly connectionsMax: number
   /** Bodies of requests and unsent answers are counted already. */
   readonly memory: BrokerMemory
   /** The broker as a caller, with all rights. */

@@ -18,6 +18,7 @@ export const RestCode = {
   subscribedOtherwise: 40901,
   instanceExists: 40902,
   wrongState: 40903,
+  lockLost: 41001,
   tooLarge: 413,
   unsupportedType: 415,
   invalid: 422,

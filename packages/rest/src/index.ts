@@ -1,5 +1,6 @@
 import type { Route } from '@gregor/http'
 import { finished } from './finished.ts'
+import { queueRoutes } from './queues/routes.ts'
 import { v1Routes } from './v1/routes.ts'
 import { v2ConsumerRoutes } from './v2/consumers.ts'
 import { v2TopicRoutes } from './v2/topics.ts'
@@ -11,10 +12,12 @@ import { v3PartitionRoutes } from './v3/partitions.ts'
 import { v3ProduceRoutes } from './v3/produce.ts'
 import { v3TopicRoutes } from './v3/topics.ts'
 
+export { shareConfigOf } from './queues/share-config.ts'
 export { writeRecords } from './writing/topic-writer.ts'
 
 export const restRoutes: readonly Route[] = [
   ...v1Routes,
+  ...queueRoutes,
   ...v2TopicRoutes,
   ...v2ConsumerRoutes,
   ...v3ClusterRoutes,

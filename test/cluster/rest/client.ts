@@ -90,6 +90,28 @@ export class Curl {
     return parseLines((await this.get(`/v1/topics/${topic}?follow=false&${query}`, { accept: lines })).text)
   }
 
+  /** Takes from a queue until it has given so many records. `query` names the topics. */
+  async take(group: string, query: string, count = 1): Promise<Parsed[]> {
+    const records: Parsed[] = []
+    await until(`${count} records are taken`, async () => {
+      const reply = await this.post(`/v1/queues/${group}/take?${query}&limit=${count - records.length}`)
+      if (reply.status === 503) return false
+      expect(reply).toMatchObject({ status: reply.text === '' ? 204 : 200 })
+      return records.push(...parseLines(reply.text)) >= count
+    })
+    return records
+  }
+
+  /** Renews, accepts, releases or rejects records that were taken. */
+  tell(group: string, verdict: string, ...records: Parsed[]): Promise<Reply> {
+    return this.post(`/v1/queues/${group}/${verdict}`, records.map(({ receipt }) => receipt).join('\n'), 'text/plain')
+  }
+
+  async setGroupConfig(group: string, key: string, to: string): Promise<void> {
+    const options = { body: { key, to }, headers: ['X-Gregor-Console: 1'] }
+    expect(await this.call('PATCH', `/console/api/configs/group/${group}`, options)).toMatchObject({ status: 200 })
+  }
+
   /** Creates a consumer instance that begins at the earliest offset, and returns its path. */
   async instance(group: string, settings: object = {}): Promise<string> {
     const created = await this.post(`/consumers/${group}`, {

@@ -8,6 +8,8 @@ export let curl: Curl
 
 export const quickGroups = {
   'offsets.topic.num.partitions': '3',
+  'share.coordinator.state.topic.num.partitions': '3',
+  'group.share.min.record.lock.duration.ms': '1000',
   'group.consumer.heartbeat.interval.ms': '100',
   'group.consumer.min.heartbeat.interval.ms': '100'
 }

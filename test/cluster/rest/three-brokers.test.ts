@@ -22,7 +22,7 @@ const at = (broker: number, user = 'admin') => new Curl(cluster, broker, `${user
 beforeAll(async () => {
   cluster = await startTestCluster({ settings: { ...settingsFor(users), ...quickGroups } })
   await ServerWithUsers.allow(cluster.layout.brokers[0]!.kafkaPort, users)
-  for (const topic of ['guarded', 'roaming', 'steady']) await at(1).createTopic(topic, 3)
+  for (const topic of ['guarded', 'roaming', 'chores', 'steady']) await at(1).createTopic(topic, 3)
   for (const broker of [2, 3])
     await until('all know the topics', async () => (await at(broker, 'reader').get('/topics/steady')).status === 200)
 }, 120_000)
@@ -38,6 +38,7 @@ test('each user has the rights of the Kafka port', async () => {
     'v2 read': (curl) => curl.get('/topics/guarded/partitions/0/records?max_bytes=1'),
     join: (curl) => curl.get('/v1/topics/guarded?limit=1&group=g'),
     commit: (curl) => curl.post('/v1/topics/guarded/commit?group=h', { id: '0:1' }),
+    take: (curl) => curl.post('/v1/queues/q/take?topic=guarded'),
     instance: (curl) => curl.post('/consumers/g', {}),
     lags: (curl) => curl.get(`${v3}/consumer-groups/h/lags`),
     configs: (curl) => curl.get(`${v3}/topics/guarded/configs`),
@@ -51,7 +52,7 @@ test('each user has the rights of the Kafka port', async () => {
       .map(({ name, status }) => (status === 200 ? name : `${name}: ${status}`))
   }
   expect(await allowed('writer')).toEqual(['v1 write', 'v2 write', 'v3 write'])
-  expect(await allowed('reader')).toEqual(['v1 read', 'v2 read', 'join', 'commit', 'instance', 'lags'])
+  expect(await allowed('reader')).toEqual(['v1 read', 'v2 read', 'join', 'commit', 'take', 'instance', 'lags'])
   expect(await allowed('loner')).toEqual(['v1 read', 'v2 read'])
   expect(await allowed('nobody')).toEqual([])
   expect((await at(2, 'nobody').get('/topics')).json).toEqual([])
@@ -80,7 +81,28 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test('a killed leader loses and repeats nothing, for writers, streams and instances', async () => {
+test('each broker takes from all partitions, and takes the receipts of the others from their user only', async () => {
+  const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
+  const taken: Parsed[] = []
+  for (const broker of [1, 2]) {
+    await at(1).post('/topics/chores', { records }, v2('json'))
+    const own = await at(broker, 'reader').take('chores', 'topic=chores', 6)
+    expect(own.map(({ partition }) => partition).sort((a, b) => a - b)).toEqual([0, 0, 1, 1, 2, 2])
+    taken.push(...own)
+  }
+  for (const broker of [1, 3]) {
+    expect(await at(broker).tell('chores', 'accept', taken[0])).toMatchObject(refused(410, 41001, 'User:admin'))
+    expect(await at(broker, 'loner').tell('chores', 'accept', taken[0])).toMatchObject(refused(403, 40301, 'Read'))
+  }
+  expect((await at(3, 'reader').tell('chores', 'renew', ...taken)).json).toEqual({ records: 12, lockMs: 30_000 })
+  expect((await at(3, 'reader').tell('chores', 'accept', taken[0])).json).toEqual({ records: 1 })
+  expect((await at(2, 'reader').tell('chores', 'accept', ...taken)).json).toMatchObject({
+    records: 11,
+    failedReceipts: [taken[0].receipt]
+  })
+})
+
+test('a killed leader loses and repeats nothing, for writers, streams, instances and queues', async () => {
   const curl = at(1)
   expect((await curl.get('/topics/steady/partitions')).json.map(({ leader }: Parsed) => leader)).toContain(3)
   const [instance, doomed] = [await curl.instance('pollers'), await at(3).instance('pollers')]
@@ -100,6 +122,8 @@ test('a killed leader loses and repeats nothing, for writers, streams and instan
   )
   const polled = await curl.poll(instance, 1)
   await Promise.all([broken, ...streams].map((stream) => stream.wait('record', 10)))
+  await curl.post('/topics/chores', { records: [0, 1, 2].map((partition) => ({ partition, value: 2 })) }, v2('json'))
+  const orphans = await at(3).take('chores', 'topic=chores', 3)
   await killBroker(cluster, 3)
   isKilled = true
   await Promise.all([writing, broken.ended])
@@ -123,6 +147,11 @@ test('a killed leader loses and repeats nothing, for writers, streams and instan
     'the instance of the dead broker is gone',
     async () => (await curl.get(`${doomed}/records`)).json.error_code === 40403
   )
+  await until('its receipts are void', async () => (await curl.tell('chores', 'accept', ...orphans)).status === 410)
+  expect(await curl.tell('chores', 'renew', orphans[0])).toMatchObject(refused(410, 41001, 'ended with broker 3'))
+  const adopted = await curl.take('chores', 'topic=chores', 3)
+  expect(inOrder(adopted)).toEqual(inOrder(orphans))
+  expect((await at(2).tell('chores', 'accept', ...adopted)).json).toEqual({ records: 3 })
 })
 
 test('a broker that stops says bye, and when to come back', async () => {

@@ -1,6 +1,7 @@
 // The one-line interface of a real broker, with curl.
 import { describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
+import { http } from '../../support/http.ts'
 import { kafkaClient, withAdmin } from '../../support/kafka.ts'
 import { until } from '../../support/until.ts'
 import { lines, type Parsed, refused } from './client.ts'
@@ -198,5 +199,110 @@ describe('a group', () => {
     first.stop()
     const group = `${await curl.v3()}/consumer-groups/team`
     await until('the group is empty', async () => (await curl.get(group)).json.state === 'EMPTY')
+  })
+})
+
+describe('a queue', () => {
+  const take = (group: string, query: string) => curl.post(`/v1/queues/${group}/take?${query}`)
+  const groupOf = async (id: string) => (await curl.get(`/console/api/group?id=${id}`)).json
+  const voided = refused(410, 41001, 'The receipt is void')
+
+  test('gives each record to one worker, begins with the oldest, and counts the tries', async () => {
+    await curl.createTopic('jobs', 2)
+    await write('jobs?partition=0&key=k&header=h:v', numbered(3), lines)
+    const [first, second, third] = await curl.take('crew', 'topic=jobs', 3)
+    expect(first).toEqual({
+      receipt: expect.stringMatching(/^[\w-]{32}$/),
+      lockMs: 30_000,
+      deliveryCount: 1,
+      topic: 'jobs',
+      partition: 0,
+      offset: 0,
+      timestamp: expect.any(Number),
+      key: 'k',
+      value: [0],
+      headers: [{ key: 'h', value: 'v' }]
+    })
+    expect(await take('crew', 'topic=jobs&wait=0')).toMatchObject({ status: 204, text: '' })
+    expect((await curl.tell('crew', 'renew', first, third)).json).toEqual({ records: 2, lockMs: 30_000 })
+    // The whole line will do in place of its receipt.
+    expect((await curl.post('/v1/queues/crew/accept', first)).json).toEqual({ records: 1 })
+    expect((await curl.tell('crew', 'reject', second)).json).toEqual({ records: 1 })
+    expect((await curl.tell('crew', 'release', third)).json).toEqual({ records: 1 })
+    const [again] = await curl.take('crew', 'topic=jobs')
+    expect(again).toMatchObject({ offset: 2, deliveryCount: 2 })
+    expect(await curl.tell('crew', 'accept', first, third, again)).toMatchObject({
+      status: 410,
+      json: { error_code: 41001, records: 1, failedReceipts: [first.receipt, third.receipt] }
+    })
+    await until('all is done', async () => (await groupOf('crew')).lag === '0')
+  })
+
+  test('a receipt whose lock has run out does not settle the next try', async () => {
+    await curl.createTopic('slow')
+    await write('slow', 'job')
+    await curl.setGroupConfig('slow', 'share.record.lock.duration.ms', '1000')
+    const [stale] = await curl.take('slow', 'topic=slow')
+    const [fresh] = await curl.take('slow', 'topic=slow')
+    expect(fresh).toMatchObject({ offset: 0, deliveryCount: 2 })
+    for (const verdict of ['renew', 'accept', 'release', 'reject'])
+      expect(await curl.tell('slow', verdict, stale)).toMatchObject(voided)
+    expect(await curl.tell('crew', 'accept', fresh)).toMatchObject(voided)
+    expect((await groupOf('slow')).lag).toBe('1')
+  })
+
+  test('many waiting workers are one member without partitions, which leaves when they have gone', async () => {
+    await curl.createTopic('rush', 2)
+    const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
+    const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))
+    await until('the member has given up its partitions', async () => {
+      const { members = [], partitions = [] } = await groupOf('rush')
+      return partitions.length === 2 && members.length === 1 && members[0].assignment.length === 0
+    })
+    for (const partition of [0, 1]) await write(`rush?partition=${partition}`, numbered(6), lines)
+    const taken: Parsed[] = (await Promise.all(takes)).map(({ text }) => JSON.parse(text))
+    expect(new Set(taken.map(({ partition, offset }) => `${partition}:${offset}`)).size).toBe(12)
+    expect(taken.map(({ deliveryCount }) => deliveryCount)).toEqual(Array(12).fill(1))
+    expect((await curl.tell('rush', 'accept', ...taken)).json).toEqual({ records: 12 })
+
+    await expect(fetch(url, { method: 'POST', signal: AbortSignal.timeout(200) })).rejects.toThrow('abort')
+    await until('the group is empty', async () => (await groupOf('rush')).state === 'Empty')
+  })
+
+  test('obeys the times with which records are written', async () => {
+    await curl.createTopic('timed')
+    await write('timed?deliver-at=2999-01-01T00:00:00Z&expires-at=2999-01-02', 'later')
+    await write('timed?expires-at=2024-01-01', 'stale')
+    await write('timed?delay=300ms&expires-in=1h', 'soon')
+    const [later, , soon] = await curl.records('timed')
+    expect(later.headers).toEqual([
+      { key: 'deliver-at', value: String(Date.UTC(2999, 0, 1)) },
+      { key: 'expires-at', value: String(Date.UTC(2999, 0, 2)) }
+    ])
+    expect(soon.headers[1].value - soon.headers[0].value).toBe(3_600_000 - 300)
+    expect(await curl.take('timed', 'topic=timed')).toMatchObject([{ value: 'soon' }])
+    expect(Date.now()).toBeGreaterThanOrEqual(Number(soon.headers[0].value))
+    expect((await take('timed', 'topic=timed&wait=0')).status).toBe(204)
+  })
+
+  test.each([
+    ['/v1/queues/crew/take', undefined, refused(400, 400, '?topic=jobs')],
+    ['/v1/queues/crew/take?topic=jobs,absent', undefined, refused(404, 40401, 'absent')],
+    ['/v1/queues/crew/take?topic=jobs&limit=0', undefined, refused(400, 400, 'from 1 to 500')],
+    ['/v1/queues/crew/take?topic=jobs&wait=5', undefined, refused(400, 400, 'a number and a unit')],
+    ['/v1/queues/crew/take?topic=jobs&max=5', undefined, refused(400, 400, '"max" is not known')],
+    ['/v1/queues/a%2Fb/take?topic=jobs', undefined, refused(409, 409, 'is a consumer group')],
+    ['/v1/queues/crew/accept', undefined, refused(400, 400, 'receipts of a take')],
+    ['/v1/queues/crew/accept', 'A'.repeat(32), refused(410, 41001, 'broker 0')],
+    ['/v1/topics/jobs?delay=1h&expires-in=1m', 'a', refused(400, 400, 'expire before')],
+    ['/v1/topics/jobs?delay=1h&deliver-at=2999-01-01', 'a', refused(400, 400, 'cannot be combined')]
+  ])('POST %s with %j is refused', async (path, body, refusal) => {
+    expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
+  })
+
+  test('is closed to pages of other sites, and a GET takes nothing', async () => {
+    const path = '/v1/queues/crew/take?topic=jobs&wait=0'
+    expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
+    expect((await curl.get(path)).status).toBe(405)
   })
 })

@@ -1,4 +1,5 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
+import { parseSpan, spanWords } from '../commands/time.ts'
 import { duration } from '../format/units.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import type { Report } from '../report.ts'
@@ -52,15 +53,11 @@ export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (t
   }
 }
 
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
-
 /** Parses an option that is a length of time, such as `30s`, into milliseconds. */
 export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
   return (text) => {
-    const [, amount, unit = ''] = /^(\d{1,10}(?:\.\d+)?) ?(ms|s|m|min|h|d)$/.exec(text) ?? []
-    if (amount === undefined)
-      throw new InvalidArgumentError('Expected a number and a unit, as in 500ms, 30s, 5m, 2h or 1d.')
-    const ms = Math.round(Number(amount) * unitMs[unit]!)
+    const ms = parseSpan(text)
+    if (ms === undefined) throw new InvalidArgumentError(`Expected ${spanWords}.`)
     if (ms < minMs) throw new InvalidArgumentError(`Expected at least ${duration(minMs)}.`)
     if (ms > maxMs) throw new InvalidArgumentError(`Expected at most ${duration(maxMs)}.`)
     return ms

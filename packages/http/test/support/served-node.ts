@@ -26,7 +26,14 @@ export async function serve(
 ) {
   const harness = new Harness(options)
   const service = new HttpService({
-    node: { ...harness.ports, nodeId: BrokerId(1), version: '1.2.3', config: harness.config, recordsIn: () => 0 },
+    node: {
+      ...harness.ports,
+      nodeId: BrokerId(1),
+      version: '1.2.3',
+      config: harness.config,
+      recordsIn: () => 0,
+      connectionsMax: 50
+    },
     broker: harness.listen().inside(),
     listeners: [{ name: 'PLAINTEXT', address: '', clientAuth: undefined, sasl: options.sasl }],
     whyNotServing: () => undefined,

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { parseTime } from '@gregor/cli/commands/time'
+import { parseSpan, parseTime, spanWords } from '@gregor/cli/commands/time'
 import { CommandError } from '@gregor/cli/faults'
 import type { HttpError, HttpRequest } from '@gregor/http'
 import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/schemas'
@@ -95,6 +95,14 @@ export class Fields {
       if (!(error instanceof CommandError)) throw error
     }
     throw this.wrong(name, expected)
+  }
+
+  /** A length of time in milliseconds. Only 0 needs no unit. */
+  span(name: string): number | undefined {
+    const text = this.text(name)
+    const ms = text === '0' ? 0 : parseSpan(text ?? '')
+    if (text !== undefined && ms === undefined) throw this.wrong(name, spanWords)
+    return ms
   }
 
   /** In any case. */

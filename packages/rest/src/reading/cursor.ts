@@ -4,9 +4,9 @@ import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError } from '@g
 import { refusal, RestCode } from '../errors.ts'
 
 /** Batches are decompressed on the broker's event loop, which this stops for a few hundredths of a second. */
-const decompressedBytesMax = 16 << 20
+export const decompressedBytesMax = 16 << 20
 /** A header takes two bytes in a batch, and a hundred as an object. */
-const headersMax = 10_000
+export const headersMax = 10_000
 
 /** The position of a reader in one partition, with what was fetched from there on. Batches are opened one at a time. */
 export class Cursor implements FetchPosition {

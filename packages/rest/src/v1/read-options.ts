@@ -29,10 +29,13 @@ export function readOptionsOf(request: Pick<HttpRequest, 'query' | 'headers'>): 
     group,
     follow: query.flag('follow') ?? true,
     limit: query.integer('limit', { min: 1 }) ?? Infinity,
-    format: query.choice('format', ['auto', 'text', 'base64']) ?? 'auto',
+    format: formatOf(query),
     readCommitted: query.choice('isolation', ['read_uncommitted', 'read_committed']) === 'read_committed'
   }
 }
+
+export const formatOf = (query: Fields): ReadOptions['format'] =>
+  query.choice('format', ['auto', 'text', 'base64']) ?? 'auto'
 
 function fromOf(query: Fields): ReadOptions['from'] {
   const from = query.text('from') ?? 'earliest'

@@ -4,10 +4,11 @@ import { type Fields, parsed, queryOf } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { partitionOf } from '../topics.ts'
 import { type OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
+import { scheduleHeaders, scheduleParameters } from './schedule.ts'
 import { writeLines } from './write-lines.ts'
 
 const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'application/jsonl'])
-const parameters = ['key', 'partition', 'timestamp', 'header', 'schema']
+const parameters = ['key', 'partition', 'timestamp', 'header', 'schema', ...scheduleParameters]
 
 /** The body is the value of one record, or has a record in each line. */
 export async function writeTopic(request: HttpRequest): Promise<Answer> {
@@ -46,15 +47,16 @@ async function valueOf(
 
 function commonFields(request: HttpRequest, query: Fields): Omit<OutgoingRecord, 'value'> {
   const key = request.query.get('key')
+  const headers = request.query.getAll('header').map((header) => {
+    const colon = header.indexOf(':')
+    if (colon < 0) throw query.wrong('header', 'a name and a value, as in header=source:web')
+    return { key: header.slice(0, colon), value: Buffer.from(header.slice(colon + 1)) }
+  })
   return {
     key: key === null ? null : Buffer.from(key),
     partition: query.integer('partition'),
     timestamp: query.time('timestamp'),
-    headers: request.query.getAll('header').map((header) => {
-      const colon = header.indexOf(':')
-      if (colon < 0) throw query.wrong('header', 'a name and a value, as in header=source:web')
-      return { key: header.slice(0, colon), value: Buffer.from(header.slice(colon + 1)) }
-    })
+    headers: [...headers, ...scheduleHeaders(query, request.node.clock.wallMs())]
   }
 }
 

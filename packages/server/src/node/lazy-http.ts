@@ -5,7 +5,7 @@ import type { PeerHandlers } from '@gregor/rpc'
 
 /** What the parts of a node contribute to HTTP. */
 export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay'> {
-  readonly node: Omit<HttpServiceOptions['node'], 'version' | 'recordsIn'>
+  readonly node: Omit<HttpServiceOptions['node'], 'version' | 'recordsIn' | 'connectionsMax'>
 }
 
 export interface OpenHttp {

@@ -40,7 +40,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
 export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
   const state = await findAnyGroup(coordinator, group)
   if (state === undefined || state.type === 'share') return state !== undefined
-  throw new CommandError(`group ${group} is a consumer group; name another one for the queue with --group`, {
+  throw new CommandError(`group ${group} is a consumer group; a queue needs a group of another name`, {
     errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
   })
 }

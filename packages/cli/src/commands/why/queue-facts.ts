@@ -97,8 +97,14 @@ function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Find
   })
 }
 
-function workerFindings({ state: { id, members }, partitions }: QueueFacts): Finding[] {
-  const unserved = partitions.filter((at) => hasLag(at) && membersAt(members, at).length === 0)
+function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
+  // The members that serve HTTP workers fetch without an assignment.
+  const fetched = new Set(
+    reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)
+  )
+  const unserved = partitions.filter(
+    (at) => hasLag(at) && membersAt(members, at).length === 0 && !fetched.has(partitionText(at))
+  )
   if (unserved.length === 0) return []
   const topics = [...new Set(unserved.map(({ topic }) => topic))]
   const where = members.length === 0 ? '' : ` in ${some(unserved.map(partitionText))}`

@@ -24,11 +24,12 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     clientAuth: tls.clients.get(name)?.clientAuth,
     sasl: config.sasl.listeners.get(name)
   }))
+  const connectionsMax = httpConnectionsMax(openFilesLimit())
   const service: HttpService = new HttpService({
     ...parts,
-    node: { ...parts.node, version, recordsIn: () => wiring.recorder().recordsIn },
+    node: { ...parts.node, version, connectionsMax, recordsIn: () => wiring.recorder().recordsIn },
     listeners: await Promise.all(listeners),
-    streamsMax: Math.min(streamsMax, Math.floor(httpConnectionsMax(openFilesLimit()) / 2)),
+    streamsMax: Math.min(streamsMax, Math.floor(connectionsMax / 2)),
     // A broker that only serves Kafka requests for others needs none of them.
     loadRoutes: async () => {
       const { routeTable } = await import('../route-table.ts')

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { documentsOf } from '../../src/v3/documents.ts'
+import { documentsOf } from '../../src/input/documents.ts'
 
 /** The documents, and then the message of the error. */
 async function split(text: string, { chunkBytes = 1 << 20, bytesMax = Infinity } = {}): Promise<string[]> {

@@ -1,0 +1,67 @@
+import { Readable } from 'node:stream'
+import type { HttpError } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { documentsOf } from '../input/documents.ts'
+
+/** Names one delivery of a record. It is no secret: it counts only for the user of its member. */
+export interface Receipt {
+  readonly broker: number
+  /** Of `memberKeyBytes` random bytes, in hex. */
+  readonly member: string
+  readonly lock: number
+}
+
+export const memberKeyBytes = 14
+const receiptsMax = 1000
+
+/** All receipts have one length, because `curl -d` removes the line breaks between them. */
+const receiptForm = /^[\w-]{32}$/
+const at = { broker: 0, member: 4, lock: 18, end: 24 }
+
+export function receiptText({ broker, member, lock }: Receipt): string {
+  const bytes = Buffer.alloc(at.end)
+  bytes.writeUInt32BE(broker, at.broker)
+  bytes.write(member, at.member, 'hex')
+  bytes.writeUIntBE(lock, at.lock, at.end - at.lock)
+  return bytes.toString('base64url')
+}
+
+/** The receipts in a body, each once. It has them bare, or in the lines of JSON that a take has answered. */
+export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
+  const texts = new Set<unknown>()
+  for await (const text of textsIn(body))
+    if (texts.add(text).size > receiptsMax)
+      throw refusal(RestCode.tooLarge, `The body has more than ${receiptsMax} receipts. Send several requests.`)
+  if (texts.size === 0) throw noReceipts()
+  return Array.from(texts, parseReceipt)
+}
+
+async function* textsIn(body: Buffer): AsyncGenerator {
+  if (!/^\s*\{/.test(body.toString('latin1', 0, 100))) {
+    if (body.length > 64 * receiptsMax) throw noReceipts()
+    yield* body.toString().match(/\S{1,32}/g) ?? []
+    return
+  }
+  for await (const documents of documentsOf(Readable.from([body]), body.length)) yield* documents.map(receiptField)
+}
+
+function receiptField(document: Buffer): unknown {
+  try {
+    return (JSON.parse(document.toString()) as { readonly receipt?: unknown }).receipt
+  } catch {
+    throw noReceipts()
+  }
+}
+
+function parseReceipt(text: unknown): Receipt {
+  if (typeof text !== 'string' || !receiptForm.test(text)) throw noReceipts()
+  const bytes = Buffer.from(text, 'base64url')
+  return {
+    broker: bytes.readUInt32BE(at.broker),
+    member: bytes.toString('hex', at.member, at.lock),
+    lock: bytes.readUIntBE(at.lock, at.end - at.lock)
+  }
+}
+
+const noReceipts = (): HttpError =>
+  refusal(RestCode.malformed, 'The body must have the receipts of a take, or the whole lines that it has answered.')

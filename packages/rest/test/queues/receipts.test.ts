@@ -1,0 +1,31 @@
+import { expect, test } from '@jest/globals'
+import { receiptsIn, receiptText } from '../../src/queues/receipts.ts'
+
+const receipts = [
+  { broker: 1, member: 'ab'.repeat(14), lock: 12 },
+  { broker: 2 ** 31 - 1, member: 'ff'.repeat(14), lock: 2 ** 48 - 1 }
+]
+const [first = '', second = ''] = receipts.map(receiptText)
+const line = (receipt: string) => JSON.stringify({ receipt, value: { receipt: 'of the job', text: '}{' } })
+
+test.each([
+  ['lines', `${first}\r\n${second}\n`],
+  ['lines that curl has joined', first + second],
+  ['whole records', `${line(first)}\n${line(second)}\n`],
+  ['whole records that curl has joined', line(first) + line(second)],
+  ['repetitions', `${first} ${second} ${first}`]
+])('receipts are found in %s', async (_, body) => {
+  expect(await receiptsIn(Buffer.from(body))).toEqual(receipts)
+})
+
+test.each(['', first.slice(0, -1), `${first}A`, `"${first}"`, '{"id":"0:1"}', '{"receipt":1}', '{receipt}'])(
+  '%j is refused',
+  async (body) => {
+    await expect(receiptsIn(Buffer.from(body))).rejects.toMatchObject({ status: 400 })
+  }
+)
+
+test('their number is bounded', async () => {
+  const many = Array.from({ length: 1001 }, (_, lock) => receiptText({ ...receipts[0]!, lock }))
+  await expect(receiptsIn(Buffer.from(many.join('\n')))).rejects.toMatchObject({ status: 413 })
+})
