@@ -1,9 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { Curl } from '../cluster/rest/client.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
-import { consoleUrl, useBrowser } from './support/browser.ts'
+import { Queues } from '../support/queues.ts'
+import { until } from '../support/until.ts'
+import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { button, cellsOf, chooseNext, enter, follow, press, sees } from './support/find.ts'
 import { hostileName, hostileNameShown, Orders } from './support/orders.ts'
@@ -17,6 +20,8 @@ beforeAll(async () => {
     brokers: 1,
     settings: {
       'offsets.topic.num.partitions': '1',
+      'share.coordinator.state.topic.num.partitions': '1',
+      'group.share.max.record.lock.duration.ms': '600000',
       'group.initial.rebalance.delay.ms': '0',
       'group.consumer.session.timeout.ms': '600000',
       'group.consumer.max.session.timeout.ms': '600000'
@@ -148,4 +153,111 @@ test('a group with a hostile name is deleted, and put back in a later visit', as
   await press(dialog, 'Put offsets back')
   await page.getByRole('link', { name: hostileNameShown }).waitFor()
   expect(await orders.offsets(hostileName)).toEqual([10, 10])
+})
+
+describe('a share group', () => {
+  const hourAgo = `timestamp=${Date.now() - 3_600_000}`
+  let curl: Curl
+  let held: unknown
+  const write = (query: string) => curl.post(`/v1/topics/mails?${hourAgo}&${query}`, 'Hello', 'text/plain')
+  const mailers = async () => (await curl.get('/console/api/group?id=mailers')).json
+  const problems = async () => (await curl.get('/console/api/overview')).text
+
+  beforeAll(async () => {
+    curl = new Curl(cluster)
+    await curl.createTopic('mails', 2)
+    await curl.createTopic('dlq.mails', 1, { 'errors.deadletterqueue.group.enable': 'true' })
+    await new Queues(cluster.bootstrap).configureGroup('mailers', {
+      'share.ordering': 'key',
+      'share.record.lock.duration.ms': '600000',
+      'share.release.backoff.mode': 'fixed',
+      'share.release.backoff.ms': '600000',
+      'share.release.backoff.max.ms': '600000',
+      'errors.deadletterqueue.topic.name': 'dlq.mails'
+    })
+    for (const query of ['key=a', 'key=a', 'key=b']) await write(`partition=0&${query}`)
+    await write('partition=1&delay=1d')
+    const taken = await curl.take('mailers', 'topic=mails', 2)
+    held = taken[0]
+    await curl.tell('mailers', 'release', taken[1])
+    await curl.post('/v1/queues/mailers/take?topic=mails&wait=0')
+  })
+
+  test('tells what each record waits for, and is not behind because of that', async () => {
+    const page = await browser.open(consoleUrl(cluster, '/topics/mails'))
+    await follow(page, 'mailers')
+    expect(await cellsOf(page, 'mails-0')).toEqual([
+      'mails-0',
+      expect.stringMatching(/^1 in flight\s1 in backoff\s1 blocked by key$/),
+      '0',
+      '3',
+      '3',
+      'No backlog',
+      'Move'
+    ])
+    await sees(page, 'This is try 1 of 5.')
+    await sees(page, 'If this try fails, the record is delivered again.')
+    await sees(page, 'Its header deliver-at lets it out')
+    await sees(page, 'Records are not copied to the dead letters.')
+    expect(await page.getByRole('link', { name: 'dlq.mails' }).getAttribute('href')).toBe('#/topics/dlq.mails')
+    await checkPage(page, 'share-group')
+
+    await follow(page, 'Look up a record')
+    await enter(page, 'Offset', '1')
+    await sees(page, 'It waits for an earlier record of its key.')
+    await sees(page, 'gregor why mails-0@1 --group mailers')
+    await checkPage(page, 'share-group-record')
+    await follow(page, 'Members')
+    await sees(page, 'Any, for workers over HTTP')
+
+    await goTo(page, '/groups')
+    expect((await cellsOf(page, 'mailers')).slice(2)).toEqual([
+      'share',
+      'mails',
+      expect.stringMatching(/^4\s+1 scheduled$/),
+      'No backlog'
+    ])
+    await until('the first screen has checked it', async () => /\d groups|Group \w+ is/.test(await problems()))
+    expect(await problems()).not.toContain('mailers')
+  })
+
+  test('is behind when a record waits for a worker, but not before its time', async () => {
+    await write('partition=1&delay=1d')
+    expect(await mailers()).toMatchObject({ lag: '5', lagSeconds: 0 })
+    await write('partition=0&key=c')
+    expect((await mailers()).lagSeconds).toBeGreaterThanOrEqual(3600)
+  })
+
+  test('is configured, moved, deleted and put back', async () => {
+    await curl.tell('mailers', 'accept', held)
+    const page = await browser.open(consoleUrl(cluster, '/groups/mailers?view=configs'))
+    const dialog = page.getByRole('dialog')
+    const starts = async () => (await mailers()).partitions.map(({ committed }: { committed: string }) => committed)
+    await press(page, 'Edit share.delivery.count.limit')
+    await enter(dialog, 'Value', '3')
+    await press(dialog, 'Set share.delivery.count.limit')
+    await sees(page, 'Changed share.delivery.count.limit of group mailers.')
+
+    await sees(page, 'This group has no members.')
+    await press(page, 'Move offsets')
+    await chooseNext(dialog)
+    await sees(dialog, 'The group skips 5 records.')
+    await sees(dialog, 'also those that were done')
+    await press(dialog, 'Move offsets')
+    await sees(page, 'Group mailers skips')
+    expect(await starts()).toEqual(['4', '2'])
+    await press(page, 'Put back')
+    await sees(page, 'The change was taken back.')
+    expect(await starts()).toEqual(['1', '0'])
+
+    await press(page, 'Delete group')
+    await press(dialog, 'Delete mailers')
+    await sees(page, 'Deleted groups')
+    await page.reload()
+    await press(page, 'Put back')
+    await sees(dialog, '--to-offset 1 --share --execute mailers')
+    await press(dialog, 'Put offsets back')
+    await page.getByRole('link', { name: 'mailers' }).waitFor()
+    expect([(await mailers()).type, await starts()]).toEqual(['share', ['1', '0']])
+  })
 })

@@ -2,9 +2,9 @@ export interface ConfigRow {
   readonly key: string
   /** Null for a secret, and where there is no value. */
   readonly value: string | null
-  /** Who sets the value: `topic`, `broker`, `all brokers`, `properties file` or `default`. */
+  /** Who sets the value: `topic`, `group`, `broker`, `all brokers`, `properties file` or `default`. */
   readonly source: string
-  /** The value is set on this very topic or broker. */
+  /** The value is set on this very topic, group or broker. */
   readonly isOwn: boolean
   /** What holds without a value of its own. */
   readonly fallback: { readonly value: string | null; readonly source: string }

@@ -8,12 +8,12 @@ import { configRow } from './rows.ts'
 
 export function resourceOf({ param }: HttpRequest): Resource {
   const kind = param('type')
-  if (kind === 'topic' || kind === 'broker') return { kind, name: param('name') }
-  throw new HttpError(404, 'Only a topic or a broker has configs here.')
+  if (kind === 'topic' || kind === 'group' || kind === 'broker') return { kind, name: param('name') }
+  throw new HttpError(404, 'Only a topic, a group or a broker has configs here.')
 }
 
 export function rightOn({ kind, name }: Resource, operation: 'describeConfigs' | 'alterConfigs'): [Right, string?] {
-  return kind === 'topic' ? [rights.topic[operation], name] : [rights.cluster[operation]]
+  return kind === 'broker' ? [rights.cluster[operation]] : [rights[kind][operation], name]
 }
 
 export async function listConfigs(request: HttpRequest): Promise<ConfigList> {

@@ -8,15 +8,15 @@ export const configsRoutes: readonly Route[] = [
   {
     method: 'GET',
     path,
-    doc: 'Lists the configs of a topic or broker with meaning, source and default.',
-    right: 'DescribeConfigs on the topic or the cluster',
+    doc: 'Lists the configs of a topic, group or broker with meaning, source and default.',
+    right: 'DescribeConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await listConfigs(request))
   },
   {
     method: 'POST',
     path: `${path}/preview`,
     doc: 'Tells what the change of a config would do.',
-    right: 'AlterConfigs on the topic or the cluster',
+    right: 'AlterConfigs on the topic, the group or the cluster',
     isReadOnly: true,
     handle: async (request) => json(await previewConfig(request))
   },
@@ -24,7 +24,7 @@ export const configsRoutes: readonly Route[] = [
     method: 'PATCH',
     path,
     doc: 'Sets or removes one config, unless it has changed meanwhile.',
-    right: 'AlterConfigs on the topic or the cluster',
+    right: 'AlterConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await changeConfig(request))
   }
 ]

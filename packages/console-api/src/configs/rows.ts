@@ -1,5 +1,6 @@
 import { type Resource, sourceText } from '@gregor/cli/commands/configs/resources'
 import {
+  allGroupKeys,
   allTopicKeys,
   type BrokerConfigSources,
   brokerKey,
@@ -14,7 +15,7 @@ import type { DescribeConfigsResourceResult } from '@gregor/protocol/messages/de
 import type { ConfigRow } from './answers.ts'
 
 const keyOf = (kind: Resource['kind'], name: string): ConfigKey | undefined =>
-  kind === 'topic' ? allTopicKeys.get(name) : brokerKey(name)
+  kind === 'broker' ? brokerKey(name) : (kind === 'topic' ? allTopicKeys : allGroupKeys).get(name)
 
 /** `TRUE` and `true` are the same value. Null, no value, is only the same as itself. */
 export function isSameValue({ kind }: Resource, name: string, a: string | null, b: string | null): boolean {
@@ -59,7 +60,7 @@ function fallbackOf(
   const next =
     kind === 'topic' && key !== undefined
       ? resolveTopicEntry(key, new Map(), sources)
-      : synonyms.slice(1).find((synonym) => name.endsWith(synonym.name))
+      : synonyms.slice(1).find((synonym) => kind === 'group' || name.endsWith(synonym.name))
   if (next === undefined) return { value: (key && defaultConfigText(key)) ?? null, source: 'default' }
   return { value: next.value ?? null, source: sourceText(next.source) }
 }

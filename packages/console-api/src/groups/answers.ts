@@ -2,7 +2,7 @@ export interface GroupRow {
   readonly id: string
   /** Kafka's name: Stable, Empty, Reconciling … */
   readonly state: string
-  /** `classic`, or `consumer` for the protocol of KIP-848. */
+  /** `classic`, `consumer` for the protocol of KIP-848, or `share`. */
   readonly type: string
   readonly topics: readonly string[]
   /** Null where the end of no partition is known. */
@@ -10,6 +10,8 @@ export interface GroupRow {
   readonly lagSeconds: number | null
   /** Some partitions were not measured, so the lag is at least this. */
   readonly isPartial: boolean
+  /** The records of a share group's lag that wait for their time, as far as leaders know them. Null in other groups. */
+  readonly scheduled: number | null
 }
 
 export interface GroupListAnswer {
@@ -23,6 +25,7 @@ export interface GroupListAnswer {
 export interface GroupPartition {
   readonly topic: string
   readonly partition: number
+  /** In a share group, the first offset that is not done. */
   readonly committed: string | null
   readonly end: string | null
   /** Where an open transaction holds readers back; null without one. */
@@ -32,6 +35,45 @@ export interface GroupPartition {
   /** Offsets that were deleted before the group read them; null without any. */
   readonly expired: string | null
   readonly member: string | null
+}
+
+/** What the leader knows of one record of a share group. */
+export interface RecordStory {
+  readonly offset: string
+  /** As in `a worker has it`. */
+  readonly status: string
+  /** Who has it, which try it is, and what happens next. */
+  readonly details: readonly string[]
+}
+
+export type DeliveryCounts = Readonly<Record<'acquired' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>>
+
+export interface PartitionDeliveries {
+  readonly topic: string
+  readonly partition: number
+  readonly counts: DeliveryCounts
+  /** The record that was asked for, or else the oldest that is not done. */
+  readonly record: RecordStory
+  /** Why records are not delivered, or dead letters not written. */
+  readonly findings: readonly string[]
+}
+
+/** Leaves out the partitions from which no member has fetched lately. */
+export interface DeliveriesAnswer {
+  readonly partitions: readonly PartitionDeliveries[]
+  /** Why leaders may be missing. */
+  readonly missing: readonly string[]
+}
+
+export interface ShareGroupFacts extends DeliveriesAnswer {
+  /** Null = records that the group gives up are dropped. */
+  readonly deadLetters: {
+    readonly topic: string
+    readonly isMissing: boolean
+    readonly areCopies: boolean
+    /** Why they are not written. */
+    readonly fault: string | null
+  } | null
 }
 
 export interface GroupMemberRow {
@@ -61,6 +103,7 @@ export interface GroupAnswer extends GroupRow {
   readonly members: readonly GroupMemberRow[]
   /** Newest first. Null when the coordinator did not tell it. */
   readonly history: { readonly sinceMs: number; readonly events: readonly GroupEventRow[] } | null
+  readonly share: ShareGroupFacts | null
   readonly denied: { readonly move?: string | undefined; readonly delete?: string | undefined }
 }
 
@@ -88,6 +131,7 @@ export interface NextRecord {
 
 export interface OffsetPreviewAnswer {
   readonly moves: readonly PreviewedMove[]
+  readonly isShare: boolean
 }
 
 export interface OffsetsMovedAnswer {

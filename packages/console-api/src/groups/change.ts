@@ -1,39 +1,30 @@
-import { checked } from '@gregor/cli/client/checked'
 import type { Connection } from '@gregor/cli/client/connection'
-import { byTopic, partitionText } from '@gregor/cli/client/partitions'
-import { commitOffsets, committedOffsets } from '@gregor/cli/commands/groups/committed'
+import { partitionText } from '@gregor/cli/client/partitions'
 import { deleteGroups } from '@gregor/cli/commands/groups/delete'
-import { findGroup, type GroupState } from '@gregor/cli/commands/groups/state'
+import { findAnyGroup, type GroupState } from '@gregor/cli/commands/groups/state'
 import { type Answer, HttpError, type HttpRequest, json, type Part, rights } from '@gregor/http'
-import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { asBroker } from '../as-broker.ts'
 import { Fields } from '../fields.ts'
 import type { OffsetsMovedAnswer } from './answers.ts'
 import { unknownGroup } from './describe.ts'
 import { keepOffsets } from './kept-offsets.ts'
-import {
-  destinations,
-  type Move,
-  moveRow,
-  movesBytesMax,
-  movesIn,
-  movesText,
-  requireUnmoved,
-  reversed
-} from './moves.ts'
+import { type Move, moveRow, movesBytesMax, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
+import { storeOf } from './offset-store.ts'
 
 /** Applies the moves of a preview, unless the group has members or has moved since. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
-  const asked = movesIn(await Fields.of(request, movesBytesMax))
+  const body = await Fields.of(request, movesBytesMax)
+  const asked = movesIn(body)
   const moves = asked.filter(({ from, to }) => from !== to)
   if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')
   requirePossible(request, group, moves)
-  return changeGroup(request, group, async (coordinator) => {
-    requireUnmoved(asked, await committedOffsets(coordinator, group))
-    await keepOffsets(request, { group, act: 'move', moves })
+  return changeGroup(request, group, async (coordinator, state) => {
+    const store = storeOf(state, body.flag('isShare'))
+    requireUnmoved(asked, await store.read(coordinator, group))
+    await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
     // Keeping took time, in which a consumer outside the group may have committed.
-    requireUnmoved(asked, await committedOffsets(coordinator, group))
-    await apply(coordinator, group, moves)
+    requireUnmoved(asked, await store.read(coordinator, group))
+    await store.apply(coordinator, group, moves)
     request.caller.changed({ operation: 'MoveOffsets', resource: `group ${group}`, details: movesText(moves) })
     return moves
   })
@@ -44,12 +35,13 @@ export function deleteGroup(request: HttpRequest, group: string): Promise<Answer
   caller.require(rights.group.delete, group)
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
+    const store = storeOf(state)
     // The offsets in topics that the caller cannot see are deleted too, so they must be kept too.
     const committed = await asBroker(node, async ({ cluster, pause }) =>
-      committedOffsets(await cluster.coordinator(group, pause), group)
+      store.read(await cluster.coordinator(group, pause), group)
     )
     const moves = committed.map(({ topic, partition, offset }) => ({ topic, partition, from: offset, to: null }))
-    if (moves.length > 0) await keepOffsets(request, { group, act: 'delete', moves })
+    if (moves.length > 0) await keepOffsets(request, { group, act: 'delete', moves, isShare: store.isShare })
     await deleteGroups(session, [group])
     if (moves.length > 0)
       caller.changed({ operation: 'DeleteOffsets', resource: `group ${group}`, details: movesText(moves) })
@@ -74,7 +66,7 @@ async function changeGroup(
   inChange.add(group)
   try {
     const coordinator = await session.cluster.at(broker)
-    const state = await findGroup(coordinator, group)
+    const state = await findAnyGroup(coordinator, group)
     if (state !== undefined && state.members.length > 0)
       throw new HttpError(409, `Group ${group} has members. Stop its consumers first.`)
     const moves = await change(coordinator, state)
@@ -93,17 +85,4 @@ function requirePossible({ caller, node }: HttpRequest, group: string, moves: re
     if (move.partition >= (node.metadata.image.topicByName(move.topic)?.partitions.length ?? 0))
       throw new HttpError(404, `Nothing was changed, because ${partitionText(move)} does not exist.`)
   }
-}
-
-async function apply(coordinator: Connection, group: string, moves: readonly Move[]): Promise<void> {
-  const offsets = destinations(moves)
-  if (offsets.length > 0) await commitOffsets(coordinator, group, offsets)
-  const topics = byTopic(moves.filter(({ to }) => to === null)).map(({ name, items }) => ({
-    name,
-    partitions: items.map(({ partition }) => ({ partitionIndex: partition }))
-  }))
-  if (topics.length === 0) return
-  const answer = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
-  for (const { errorCode } of [answer, ...answer.topics.flatMap(({ partitions }) => partitions)])
-    checked(errorCode, `offsets of group ${group} were not removed`)
 }

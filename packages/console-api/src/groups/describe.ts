@@ -1,17 +1,23 @@
+import type { Connection } from '@gregor/cli/client/connection'
 import { listOffsets, logPlace } from '@gregor/cli/client/offsets'
 import { partitionText } from '@gregor/cli/client/partitions'
 import { committedOffsets } from '@gregor/cli/commands/groups/committed'
 import { withMembers } from '@gregor/cli/commands/groups/describe'
 import { isBehind, lagInRecords, logEnds } from '@gregor/cli/commands/groups/lag'
-import { findGroup } from '@gregor/cli/commands/groups/state'
+import { shareOffsets } from '@gregor/cli/commands/groups/share-offsets'
+import { findAnyGroup, type GroupState } from '@gregor/cli/commands/groups/state'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { GroupAnswer, GroupPartition } from './answers.ts'
+import { reportsOf, shareFacts } from './deliveries.ts'
 import { eventRows, historyAt, hostText } from './history.ts'
 import { withLagSeconds } from './lag-seconds.ts'
-import { digits, groupRow, lagTotal } from './lag-total.ts'
+import { digits, type GroupPartitionLag, groupRow, lagTotal } from './lag-total.ts'
+import { timedShareLags } from './share-lags.ts'
 
 export const unknownGroup = (id: string): HttpError =>
   new HttpError(404, `Group ${id} does not exist. It was deleted, or its offsets have expired.`)
+
+type Offsets = Pick<GroupAnswer, 'partitions' | 'share'> & { readonly lags: readonly GroupPartitionLag[] }
 
 export async function describeGroup(request: HttpRequest, id: string): Promise<GroupAnswer> {
   const { caller } = request
@@ -19,24 +25,16 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   caller.require(rights.group.describe, id)
   const broker = await cluster.coordinatorOf(id, pause)
   const coordinator = await cluster.at(broker)
-  const [group, committed, history] = await Promise.all([
-    findGroup(coordinator, id),
-    committedOffsets(coordinator, id),
-    historyAt(caller, broker.id, id)
-  ])
+  const [group, history] = await Promise.all([findAnyGroup(coordinator, id), historyAt(caller, broker.id, id)])
   if (group === undefined) throw unknownGroup(id)
-  const ends = await logEnds(cluster, committed)
-  const [lags = []] = await withLagSeconds(request, [committed.map((offset) => lagInRecords(offset, ends))])
-  const starts = await listOffsets(cluster, lags.filter(isBehind), logPlace.earliest)
+  const { lags, ...offsets } = await (group.type === 'share' ? startOffsets : commits)(request, coordinator, group)
   const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))
   const maySee = (topic: string): boolean => caller.may(rights.topic.describe, topic)
   return {
     ...groupRow({ ...group, ...lagTotal(lags) }),
+    ...offsets,
     assignor: group.protocol,
     coordinator: broker.id,
-    partitions: withMembers(lags, group.members).map((lag) =>
-      partitionRow(lag, starts.get(partitionText(lag))?.offset)
-    ),
     members: group.members.map((member) => ({
       ...member,
       host: hostText(member.host),
@@ -47,7 +45,52 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   }
 }
 
-function partitionRow(described: ReturnType<typeof withMembers>[number], start = 0): GroupPartition {
+async function commits(request: HttpRequest, coordinator: Connection, group: GroupState): Promise<Offsets> {
+  const committed = await committedOffsets(coordinator, group.id)
+  const ends = await logEnds(request.session.cluster, committed)
+  const [lags = []] = await withLagSeconds(request, [committed.map((offset) => lagInRecords(offset, ends))])
+  return { lags, partitions: await partitionRows(request, lags, withMembers(lags, group.members)), share: null }
+}
+
+async function startOffsets(request: HttpRequest, coordinator: Connection, { id }: GroupState): Promise<Offsets> {
+  const [offsets, reports] = await Promise.all([shareOffsets(coordinator, id), reportsOf(request, { group: id })])
+  const ends = await logEnds(request.session.cluster, offsets)
+  const [lags = []] = await timedShareLags(request, [{ group: id, offsets, reports }])
+  const byPartition = new Map(lags.map((lag) => [partitionText(lag), lag]))
+  const described = offsets.map(({ topic, partition, startOffset, lag }) => {
+    const name = partitionText({ topic, partition })
+    const lagSeconds = byPartition.get(name)?.lagSeconds ?? null
+    const { endOffset = null, stableOffset = null } = ends.get(name) ?? {}
+    return {
+      topic,
+      partition,
+      committedOffset: startOffset,
+      endOffset,
+      stableOffset,
+      lag,
+      lagSeconds,
+      member: null
+    }
+  })
+  return {
+    lags,
+    partitions: await partitionRows(request, lags, described),
+    share: await shareFacts(request, id, reports)
+  }
+}
+
+type Described = ReturnType<typeof withMembers>[number]
+
+async function partitionRows(
+  { session }: HttpRequest,
+  lags: readonly GroupPartitionLag[],
+  described: readonly Described[]
+): Promise<GroupPartition[]> {
+  const starts = await listOffsets(session.cluster, lags.filter(isBehind), logPlace.earliest)
+  return described.map((row) => partitionRow(row, starts.get(partitionText(row))?.offset))
+}
+
+function partitionRow(described: Described, start = 0): GroupPartition {
   const { committedOffset, endOffset, stableOffset, lag, ...rest } = described
   return {
     ...rest,

@@ -1,6 +1,7 @@
 import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
-import type { GroupListAnswer, OffsetPreviewAnswer } from './answers.ts'
+import type { GroupListAnswer } from './answers.ts'
 import { deleteGroup, moveOffsets } from './change.ts'
+import { lookUpRecord } from './deliveries.ts'
 import { describeGroup } from './describe.ts'
 import { listKeptOffsets } from './kept-offsets.ts'
 import { groupRow, lateFirst } from './lag-total.ts'
@@ -27,6 +28,13 @@ export const groupsRoutes: readonly Route[] = [
     handle: async (request) => json(await describeGroup(request, groupOf(request)))
   },
   {
+    method: 'GET',
+    path: '/console/api/group/record',
+    doc: 'Tells what became of the record at `topic`, `partition` and `offset` in the share group `id`.',
+    right: 'Describe on the group and the topic',
+    handle: async (request) => json(await lookUpRecord(request, groupOf(request)))
+  },
+  {
     method: 'DELETE',
     path: '/console/api/group',
     doc: 'Deletes the group `id`, and keeps its offsets for a day.',
@@ -39,8 +47,7 @@ export const groupsRoutes: readonly Route[] = [
     doc: 'Tells where a move would take the group `id`, and which records are there.',
     right: 'Describe on the group and its topics',
     isReadOnly: true,
-    handle: async (request) =>
-      json({ moves: await previewMoves(request, groupOf(request)) } satisfies OffsetPreviewAnswer)
+    handle: async (request) => json(await previewMoves(request, groupOf(request)))
   },
   {
     method: 'POST',

@@ -10,14 +10,15 @@ export interface OffsetsChange {
   readonly group: string
   readonly act: KeptOffsetsRow['act']
   readonly moves: readonly Move[]
+  readonly isShare: boolean
 }
 
 const listedMax = 1000
 
 /** Comes before the change, so that there is none without a way back. */
-export async function keepOffsets({ node, caller }: HttpRequest, { group, act, moves }: OffsetsChange): Promise<void> {
+export async function keepOffsets({ node, caller }: HttpRequest, { group, ...change }: OffsetsChange): Promise<void> {
   try {
-    await appendUndo(node, group, JSON.stringify({ act, principal: caller.principal, moves }))
+    await appendUndo(node, group, JSON.stringify({ ...change, principal: caller.principal }))
   } catch (cause) {
     const next = 'Try again, or use `gregor groups`, which keeps none.'
     throw new HttpError(
@@ -51,26 +52,35 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
   return rows
 }
 
-/** The moves of a kept change, in the partitions that still exist and that the caller may see. */
-export async function keptMoves({ node, caller }: HttpRequest, group: string, id: number): Promise<Move[]> {
-  let moves: readonly Move[] | undefined
+/** A kept change, with its moves in the partitions that still exist and that the caller may see. */
+export async function keptChange(
+  { node, caller }: HttpRequest,
+  group: string,
+  id: number
+): Promise<Omit<OffsetsChange, 'group'>> {
+  let kept: ReturnType<typeof keptIn>
   await readUndo(node, (record) => {
-    if (record.offset === id && record.key?.toString() === group) moves = keptIn(record)?.moves
+    if (record.offset === id && record.key?.toString() === group) kept = keptIn(record)
   })
-  if (moves === undefined)
-    throw new HttpError(404, `These offsets of group ${group} are gone. They are kept for a day.`)
-  return moves.filter(
+  if (kept === undefined) throw new HttpError(404, `These offsets of group ${group} are gone. They are kept for a day.`)
+  const moves = kept.moves.filter(
     ({ topic, partition }) =>
       partition < (node.metadata.image.topicByName(topic)?.partitions.length ?? 0) &&
       caller.may(rights.topic.describe, topic)
   )
+  return { ...kept, moves }
 }
 
 /** Undefined for what somebody else wrote to the topic. */
 function keptIn({ value }: KafkaRecord) {
   try {
     const fields = new Fields(JSON.parse(value?.toString() ?? ''), 'The record')
-    return { act: fields.oneOf('act', ['move', 'delete']), principal: fields.text('principal'), moves: movesIn(fields) }
+    return {
+      act: fields.oneOf('act', ['move', 'delete']),
+      principal: fields.text('principal'),
+      moves: movesIn(fields),
+      isShare: fields.flag('isShare')
+    }
   } catch {
     return undefined
   }

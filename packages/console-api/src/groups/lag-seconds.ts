@@ -1,4 +1,6 @@
+import type { FetchedRecords } from '@gregor/cli/client/fetch'
 import { isBehind, type PartitionLag, positionText, unreadTimes, withSeconds } from '@gregor/cli/commands/groups/lag'
+import { firstTimestamp } from '@gregor/cli/commands/groups/records-at'
 import { type HttpRequest, type Part, rights } from '@gregor/http'
 import { mapInTurns } from './map-in-turns.ts'
 import { RecordTimes } from './record-times.ts'
@@ -7,16 +9,23 @@ import { RecordTimes } from './record-times.ts'
 const readsMax = 200
 const bytesMax = 8 << 20
 
-const recordTimes: Part<RecordTimes> = {
+/** Tells since when the first of some records waits. A node remembers the times of each timing apart. */
+type Timing = Part<RecordTimes> & { readonly timeOf: (records: FetchedRecords) => number }
+
+export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
+  timeOf,
   open: ({ metadata }) => new RecordTimes((topic) => metadata.image.topicByName(topic)?.id)
-}
+})
+
+const byTimestamp = timingBy(firstTimestamp)
 
 /** Adds the lag in seconds to the partitions of each group, in the topics that the caller may read. */
 export async function withLagSeconds(
   { session, node, caller }: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
-  groups: readonly (readonly PartitionLag[])[]
+  groups: readonly (readonly PartitionLag[])[],
+  timing = byTimestamp
 ): Promise<PartitionLag[][]> {
-  const times = node.part(recordTimes)
+  const times = node.part(timing)
   const readable = new Map<string, boolean>()
   function isWanted(lag: PartitionLag): boolean {
     if (!readable.has(lag.topic)) readable.set(lag.topic, caller.may(rights.topic.read, lag.topic))
@@ -26,7 +35,7 @@ export async function withLagSeconds(
     lags.filter((lag) => isWanted(lag) && times.get(lag) === undefined).sort(largestFirst)
   )
   const chosen = positionsToRead(unknown, readsMax)
-  const read = await unreadTimes(session.cluster, chosen, bytesMax)
+  const read = await unreadTimes(session.cluster, chosen, { bytesMax, timeOf: timing.timeOf })
   for (const lag of chosen) {
     const timeMs = read.get(positionText(lag))
     if (timeMs !== undefined) times.set(lag, timeMs)

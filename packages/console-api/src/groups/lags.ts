@@ -2,17 +2,29 @@ import { groupBy } from '@gregor/base'
 import { atBrokers } from '@gregor/cli/client/at-brokers'
 import { answerText } from '@gregor/cli/client/checked'
 import type { Cluster } from '@gregor/cli/client/cluster'
+import type { Connection } from '@gregor/cli/client/connection'
 import { partitionText, type TopicPartition } from '@gregor/cli/client/partitions'
 import { offsetsOfGroups } from '@gregor/cli/commands/groups/committed'
 import { lagInRecords, logEnds } from '@gregor/cli/commands/groups/lag'
 import { allGroups, type ListedGroup } from '@gregor/cli/commands/groups/list'
+import { offsetsOfShareGroups } from '@gregor/cli/commands/groups/share-offsets'
 import { type HttpRequest, rights } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
+import { noReports, reportsOf } from './deliveries.ts'
 import { withLagSeconds } from './lag-seconds.ts'
-import { type LagTotal, lagTotal, worstFirst } from './lag-total.ts'
+import { type GroupPartitionLag, type LagTotal, lagTotal, worstFirst } from './lag-total.ts'
 import { mapInTurns } from './map-in-turns.ts'
+import { shareLags, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagTotal {}
+
+type Asking = Pick<HttpRequest, 'session' | 'node' | 'caller'>
+
+interface Lags {
+  /** By group. */
+  readonly lags: ReadonlyMap<string, readonly GroupPartitionLag[]>
+  readonly missing: readonly string[]
+}
 
 /** A coordinator answers a request in one turn of its event loop. */
 const groupsPerRequest = 50
@@ -22,40 +34,65 @@ const groupsPerRequest = 50
  * `seconds: false` no records are read.
  */
 export async function groupLags(
-  request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
+  request: Asking,
   { seconds = true }: { readonly seconds?: boolean } = {}
 ): Promise<{ groups: GroupLag[]; missing: string[] }> {
-  const { cluster } = request.session
-  const listed = await allGroups(cluster)
+  const listed = await allGroups(request.session.cluster)
   const describable = listed.groups.filter(({ id }) => request.caller.may(rights.group.describe, id))
-  const { found, missing } = await offsetsOf(cluster, describable)
-  const offsets = new Map(found.map((answer) => [answer.group, answer.offsets]))
+  const ofType = (isShare: boolean) => describable.filter(({ type }) => (type === 'share') === isShare)
+  const [consumers, shared] = await Promise.all([
+    consumerLags(request, ofType(false), seconds),
+    shareGroupLags(request, ofType(true), seconds)
+  ])
+  const groups = await mapInTurns(request.node, listed.groups, (group) => ({
+    ...group,
+    ...lagTotal(consumers.lags.get(group.id) ?? shared.lags.get(group.id) ?? [])
+  }))
+  return { groups, missing: [...new Set([...listed.missing, ...consumers.missing, ...shared.missing])] }
+}
+
+async function consumerLags(request: Asking, groups: readonly ListedGroup[], seconds: boolean): Promise<Lags> {
+  const { cluster } = request.session
+  const { found, missing } = await atCoordinators(cluster, groups, offsetsOfGroups)
   const partitions = new Map<string, TopicPartition>()
   await mapInTurns(request.node, found, (answer) =>
     answer.offsets.forEach((at) => partitions.set(partitionText(at), at))
   )
   const ends = await logEnds(cluster, [...partitions.values()])
-  const inRecords = await mapInTurns(request.node, listed.groups, ({ id }) =>
-    (offsets.get(id) ?? []).map((offset) => lagInRecords(offset, ends))
+  const inRecords = await mapInTurns(request.node, found, ({ offsets }) =>
+    offsets.map((offset) => lagInRecords(offset, ends))
   )
   const lags = seconds ? await withLagSeconds(request, inRecords) : inRecords
-  const refusals = found
-    .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-    .map(({ errorCode }) => answerText(errorCode))
+  return { lags: new Map(found.map(({ group }, index) => [group, lags[index]!])), missing }
+}
+
+async function shareGroupLags(request: Asking, groups: readonly ListedGroup[], seconds: boolean): Promise<Lags> {
+  const { found, missing } = await atCoordinators(request.session.cluster, groups, offsetsOfShareGroups)
+  const queues = []
+  for (const { group, offsets } of found) {
+    const needsReports = seconds && offsets.some(({ lag }) => lag !== 0)
+    queues.push({ group, offsets, reports: needsReports ? await reportsOf(request, { group }) : noReports })
+  }
+  const lags = seconds ? await timedShareLags(request, queues) : queues.map(shareLags)
   return {
-    groups: await mapInTurns(request.node, listed.groups, (group, index) => ({ ...group, ...lagTotal(lags[index]!) })),
-    missing: [...new Set([...listed.missing, ...missing, ...refusals])]
+    lags: new Map(found.map(({ group }, index) => [group, lags[index]!])),
+    missing: [...missing, ...queues.flatMap(({ reports }) => reports.missing)]
   }
 }
 
-function offsetsOf(cluster: Cluster, groups: readonly ListedGroup[]) {
-  return atBrokers(cluster, async (broker) => {
+async function atCoordinators<Answer extends { readonly errorCode: number }>(
+  cluster: Cluster,
+  groups: readonly ListedGroup[],
+  ask: (coordinator: Connection, ids: readonly string[]) => Promise<Answer[]>
+): Promise<{ found: Answer[]; missing: string[] }> {
+  const { found, missing } = await atBrokers(cluster, async (broker) => {
     const ids = groups.filter(({ coordinator }) => coordinator === broker).map(({ id }) => id)
     const answers = []
-    while (ids.length > 0)
-      answers.push(...(await offsetsOfGroups(await cluster.broker(broker), ids.splice(0, groupsPerRequest))))
+    while (ids.length > 0) answers.push(...(await ask(await cluster.broker(broker), ids.splice(0, groupsPerRequest))))
     return answers
   })
+  const refused = found.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  return { found, missing: [...missing, ...refused.map(({ errorCode }) => answerText(errorCode))] }
 }
 
 export interface TopicReader extends Pick<LagTotal, 'lag' | 'lagSeconds'> {

@@ -1,28 +1,34 @@
 import { partitionText } from '@gregor/cli/client/partitions'
-import { type CommittedOffset, committedOffsets } from '@gregor/cli/commands/groups/committed'
+import type { CommittedOffset } from '@gregor/cli/commands/groups/committed'
 import { type OffsetChange, offsetChanges, type OffsetTarget } from '@gregor/cli/commands/groups/offset-target'
 import { namedPartitions } from '@gregor/cli/commands/groups/reset-offsets'
+import { findAnyGroup } from '@gregor/cli/commands/groups/state'
 import { parseTime } from '@gregor/cli/commands/time'
 import { type HttpRequest, rights } from '@gregor/http'
 import { Fields } from '../fields.ts'
-import type { PreviewedMove } from './answers.ts'
-import { keptMoves } from './kept-offsets.ts'
+import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'
+import { keptChange } from './kept-offsets.ts'
 import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
+import { storeOf } from './offset-store.ts'
 
 /** What a move would do. The body has `kept`, or `to` with the field of that name and perhaps `topic` as in `orders:0,1`. */
-export async function previewMoves(request: HttpRequest, group: string): Promise<PreviewedMove[]> {
+export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewAnswer> {
   const { session } = request
   request.caller.require(rights.group.describe, group)
   const body = await Fields.of(request)
-  const committed = await committedOffsets(await session.cluster.coordinator(group, session.pause), group)
-  const back = body.has('kept') ? (await keptMoves(request, group, body.offset('kept'))).map(reversed) : undefined
+  const coordinator = await session.cluster.coordinator(group, session.pause)
+  const kept = body.has('kept') ? await keptChange(request, group, body.offset('kept')) : undefined
+  const store = storeOf(await findAnyGroup(coordinator, group), kept?.isShare)
+  const committed = await store.read(coordinator, group)
+  const back = kept?.moves.map(reversed)
   const changes = await offsetChanges(session, {
     committed,
     target: back === undefined ? targetIn(body) : { kind: 'offsets', offsets: destinations(back) },
     partitions: body.has('topic') ? await namedPartitions(session.cluster, [body.text('topic')]) : undefined
   })
-  return [...(await withNextRecords(request, changes)), ...removals(back ?? [], committed)]
+  const moves = [...(await withNextRecords(request, changes)), ...removals(back ?? [], committed)]
+  return { moves, isShare: store.isShare }
 }
 
 function targetIn(body: Fields): OffsetTarget {

@@ -1,5 +1,7 @@
+import { isRedriveGroup } from '@gregor/cli/commands/queue/mailbox'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { historyAt } from '../groups/history.ts'
+import { scheduledIn } from '../groups/lag-total.ts'
 import { type GroupLag, groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
 import { Recent } from '../vitals/recent.ts'
@@ -41,11 +43,13 @@ class ClientWatch {
 
   async #checkGroups(): Promise<Verdict> {
     const session = this.#caller.openSession()
-    const { groups, missing } = await groupLags({ node: this.#node, caller: this.#caller, session }).finally(
+    const { groups: all, missing } = await groupLags({ node: this.#node, caller: this.#caller, session }).finally(
       session.close
     )
+    // Such a group only marks which dead letters were sent again. No worker is meant to read for it.
+    const groups = all.filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
     const nowMs = this.#node.clock.wallMs()
-    const watched = this.#trend.add(groups, nowMs)
+    const watched = this.#trend.add(groups.map(withoutScheduled), nowMs)
     const named = new Set(
       groupsBehind(watched)
         .slice(0, namedGroupsMax)
@@ -70,6 +74,12 @@ class ClientWatch {
     return `A member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}.`
   }
 }
+
+/** Records that wait for their time are no backlog, however many more of them are written. */
+const withoutScheduled = (group: GroupLag): GroupLag => ({
+  ...group,
+  lag: group.lag === null ? null : Math.max(0, group.lag - scheduledIn(group.partitions))
+})
 
 const watches: Part<Map<string, ClientWatch>> = { open: () => new Map() }
 

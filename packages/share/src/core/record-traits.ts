@@ -2,6 +2,7 @@ import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
   headerOf,
+  type KafkaRecord,
   openRecords,
   ProtocolError,
   type Reader,
@@ -76,6 +77,10 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
   }
   return traits
 }
+
+/** When a decoded record is due; undefined = at once. */
+export const deliverAtOf = ({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined =>
+  timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value ?? undefined)
 
 /** Undefined for what is no time: such a header has no effect. */
 function timeOf(header: Buffer | undefined): number | undefined {

@@ -86,7 +86,7 @@ export function withSeconds(lag: PartitionLag, unreadAtMs: number | undefined, n
 export async function unreadTimes(
   cluster: Cluster,
   lags: readonly PartitionLag[],
-  bytesMax = Infinity
+  { bytesMax = Infinity, timeOf = firstTimestamp } = {}
 ): Promise<ReadonlyMap<string, number>> {
   const times = new Map<string, number>()
   let bytesLeft = bytesMax
@@ -98,7 +98,7 @@ export async function unreadTimes(
       const records = await recordsAt(leader, { ...lag, offset })
       if (records === undefined) continue
       if (records !== 'end') bytesLeft -= records.bytes.length
-      const timestamp = records === 'end' ? Infinity : firstTimestamp(records)
+      const timestamp = records === 'end' ? Infinity : timeOf(records)
       if (timestamp >= 0) times.set(positionText(lag), timestamp)
     }
   })

@@ -19,7 +19,7 @@ import { measureOf, withoutUnit } from './amounts.ts'
 import { ConfigValue } from './config-value.tsx'
 
 export interface ConfigOwner {
-  readonly type: 'topic' | 'broker'
+  readonly type: 'topic' | 'group' | 'broker'
   readonly name: string
 }
 

@@ -30,10 +30,16 @@ const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
 const rankOf = (config: ConfigRow): number =>
   [config.isOwn, isSet(config), config.effect !== 'none', true].indexOf(true)
 
-/** The configs of a topic or a broker. */
-export function Configs(owner: ConfigOwner) {
+/** The configs of a topic, a group or a broker. `keys` picks those that apply to it. */
+export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?: RegExp }) {
   const resource = useResource<ConfigList>(configsPath(owner), { everyMs: 10_000 })
-  return <Loaded resource={resource}>{(list) => <ConfigTable owner={owner} list={list} />}</Loaded>
+  return (
+    <Loaded resource={resource}>
+      {(list) => (
+        <ConfigTable owner={owner} list={{ ...list, configs: list.configs.filter(({ key }) => keys.test(key)) }} />
+      )}
+    </Loaded>
+  )
 }
 
 function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {

@@ -4,20 +4,21 @@ import { applyMoves, StopFirst } from './move-dialog.tsx'
 import { partitionName } from './offsets.ts'
 import { Count } from './words.tsx'
 
-const columns: readonly Column<GroupPartition>[] = [
+const columnsOf = (isShare: boolean): readonly Column<GroupPartition>[] => [
   { title: 'Partition', cell: (row) => <Text value={partitionName(row)} /> },
-  { title: 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> },
+  { title: isShare ? 'Start' : 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> },
   { title: 'Lag in records', kind: 'number', cell: ({ lag }) => <Count value={lag} /> }
 ]
 
 export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; readonly onClose: () => void }) {
   const { id, members } = group
+  const isShare = group.share !== null
   const offsets = group.partitions.filter(({ committed }) => committed !== null)
   async function remove(): Promise<void> {
     const { undo } = await api.delete<OffsetsMovedAnswer>(withQuery('group', { id }))
     navigate('#/groups', { replace: true })
     notify(`Group ${id} was deleted.`, {
-      undo: undo.length === 0 ? undefined : () => applyMoves(id, undo),
+      undo: undo.length === 0 ? undefined : () => applyMoves(id, undo, isShare),
       undoLabel: 'Put back'
     })
   }
@@ -34,12 +35,13 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; r
     >
       <StopFirst members={members.length} />
       <p>
-        The group loses its offsets. A consumer that comes back starts where <code>auto.offset.reset</code> says. You
-        can put the offsets back for a day.
+        The group loses its offsets. A consumer that comes back starts where{' '}
+        <code>{isShare && 'share.'}auto.offset.reset</code> says. You can put the offsets back for a day
+        {isShare && ', but not which later records were done'}.
       </p>
       <Table
         label="Offsets"
-        columns={columns}
+        columns={columnsOf(isShare)}
         rows={offsets}
         rowKey={partitionName}
         pageSize={10}

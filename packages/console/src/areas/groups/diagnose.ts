@@ -9,13 +9,14 @@ interface Reason {
   readonly link?: { readonly label: string; readonly href: string }
 }
 
-type Observed = Pick<GroupAnswer, 'lag' | 'partitions' | 'members' | 'history'>
+type Observed = Pick<GroupAnswer, 'lag' | 'partitions' | 'members' | 'history' | 'share'>
 
 const restless = { leavesMin: 5, withinMs: 600_000 }
 
 /** Why a group is behind, as far as the brokers can see it. */
 export function diagnose(group: Observed, nowMs: number): Reason[] {
-  return [expired, leaderless, deserted, unassigned, unsettled, held].flatMap((check) => check(group, nowMs) ?? [])
+  const own = group.share === null ? [deserted, unassigned, unsettled, held] : [withoutWorkers]
+  return [expired, leaderless, ...own].flatMap((check) => check(group, nowMs) ?? [])
 }
 
 const isBehind = ({ lag }: { readonly lag: string | null }): boolean => lag !== null && lag !== '0'
@@ -25,11 +26,14 @@ function named(partitions: Observed['partitions']): string {
   return partitions.length > 3 ? `${first} and ${partitions.length - 3} more` : first
 }
 
-function expired({ partitions }: Observed): Reason | undefined {
+function expired({ partitions, share }: Observed): Reason | undefined {
   const found = partitions.filter((partition) => partition.expired !== null)
   if (found.length === 0) return undefined
   const count = found.reduce((sum, partition) => sum + BigInt(partition.expired!), 0n)
-  const text = `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers go on where \`auto.offset.reset\` says.`
+  const text =
+    share === null
+      ? `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers go on where \`auto.offset.reset\` says.`
+      : `The group missed up to ${plural(count, 'record')} of ${named(found)}. Retention does not wait for it.`
   return { tone: 'warn', title: 'Records were deleted before they were read.', text }
 }
 
@@ -52,6 +56,11 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
       ? 'Nobody reads for it, unless its consumers assign their partitions themselves.'
       : `The last one left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
+}
+
+function withoutWorkers(group: Observed): Reason | undefined {
+  if (group.members.length > 0 || !isBehind(group)) return undefined
+  return { tone: 'info', title: 'This group has no members.', text: 'Its records wait until a worker asks for them.' }
 }
 
 function unassigned({ partitions, members }: Observed): Reason | undefined {

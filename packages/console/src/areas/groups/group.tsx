@@ -16,26 +16,36 @@ import {
   useResource,
   withQuery
 } from '../../ui/index.ts'
+import { Configs } from '../configs/index.tsx'
 import { DeleteGroup } from './delete-group.tsx'
 import { diagnose } from './diagnose.ts'
 import { History } from './history.tsx'
 import { EarlierOffsets } from './kept-offsets.tsx'
+import { LookUp } from './look-up.tsx'
 import { Members } from './members.tsx'
 import { MoveOffsets } from './move-offsets.tsx'
 import { Partitions } from './partitions.tsx'
+import { Deliveries } from './share.tsx'
 import { Behind, Count, GroupState } from './words.tsx'
 
-const views = [
+const ShareConfigs = ({ group }: { readonly group: GroupAnswer }) => (
+  <Configs type="group" name={group.id} keys={/^(?:share|errors)\./} />
+)
+
+const allViews = [
   { name: 'partitions', label: 'Partitions', View: Partitions },
+  { name: 'record', label: 'Look up a record', View: LookUp, needsShare: true },
   { name: 'members', label: 'Members', View: Members },
   { name: 'history', label: 'History', View: History },
+  { name: 'configs', label: 'Configs', View: ShareConfigs, needsShare: true },
   { name: 'undo', label: 'Undo', View: EarlierOffsets }
 ] as const
 
 export function Group({ params: { group: id } }: PageProps<'group'>) {
   const resource = useResource<GroupAnswer>(withQuery('group', { id }))
   const { data } = resource
-  const shown = views.find(({ name }) => name === query.value.get('view')) ?? views[0]
+  const views = allViews.filter((view) => !('needsShare' in view) || data?.share)
+  const shown = views.find(({ name }) => name === query.value.get('view')) ?? allViews[0]
   const tabs = views.map(({ name, label }) => ({
     label,
     href: path`#/groups/${id}?view=${name}`,
@@ -80,7 +90,7 @@ function Actions({ group }: { readonly group: GroupAnswer }) {
 }
 
 function Summary({ group }: { readonly group: GroupAnswer }) {
-  const { state, lag, members, type, assignor, coordinator } = group
+  const { state, lag, members, type, assignor, coordinator, share } = group
   return (
     <>
       <Facts
@@ -100,6 +110,7 @@ function Summary({ group }: { readonly group: GroupAnswer }) {
           Coordinator: <a href={path`#/brokers/${coordinator}`}>Broker {coordinator}</a>
         }}
       />
+      {share && <Deliveries {...share} />}
       {diagnose(group, nowMs()).map(({ tone, title, text, link }) => (
         <Callout key={title} tone={tone}>
           <strong>{title}</strong> <Sentence value={text} /> {link && <a href={link.href}>{link.label}</a>}

@@ -6,16 +6,17 @@ export function Members({ group }: { readonly group: GroupAnswer }) {
   const lags = new Map<string | null, bigint>()
   for (const { member, lag } of group.partitions) lags.set(member, (lags.get(member) ?? 0n) + BigInt(lag ?? 0))
   const lagOf = ({ id }: GroupMemberRow): bigint => lags.get(id) ?? 0n
+  const lagColumn: Column<GroupMemberRow> = {
+    title: 'Lag in records',
+    kind: 'number',
+    sortBy: (member) => Number(lagOf(member)),
+    cell: (member) => countText(lagOf(member))
+  }
   const columns: readonly Column<GroupMemberRow>[] = [
     { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Client {...member} /> },
     { title: 'Host', sortBy: ({ host }) => host, cell: ({ host }) => <Text value={host} /> },
     { title: 'Partitions', cell: (member) => <Assignment {...member} /> },
-    {
-      title: 'Lag in records',
-      kind: 'number',
-      sortBy: (member) => Number(lagOf(member)),
-      cell: (member) => countText(lagOf(member))
-    },
+    ...(group.share === null ? [lagColumn] : []),
     {
       title: 'Last heartbeat',
       kind: 'number',
@@ -44,8 +45,9 @@ function Client({ id, clientId, instanceId }: GroupMemberRow) {
   )
 }
 
-function Assignment({ assignment }: GroupMemberRow) {
-  if (assignment.length === 0) return <span class="muted">None</span>
+function Assignment({ assignment, clientId }: GroupMemberRow) {
+  if (assignment.length === 0)
+    return <span class="muted">{clientId.startsWith('http-via-broker-') ? 'Any, for workers over HTTP' : 'None'}</span>
   return (
     <>
       {assignment.map(({ topic, partitions }) => (

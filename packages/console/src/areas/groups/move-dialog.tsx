@@ -19,9 +19,10 @@ import {
 import { effectText, exactCommands, partitionName } from './offsets.ts'
 import { Count, Dash } from './words.tsx'
 
-export function applyMoves(group: string, moves: readonly OffsetMove[]): Promise<OffsetsMovedAnswer> {
+/** `isShare` says what a group that does not exist is to become. */
+export function applyMoves(group: string, moves: readonly OffsetMove[], isShare: boolean): Promise<OffsetsMovedAnswer> {
   const bare = moves.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
-  return api.post(withQuery('group/offsets', { id: group }), { moves: bare })
+  return api.post(withQuery('group/offsets', { id: group }), { moves: bare, isShare })
 }
 
 export function StopFirst({ members }: { readonly members: number }) {
@@ -54,18 +55,27 @@ export function MoveDialog({ group, members, question, command, children, ...dia
     withQuery('group/preview', { id: group }),
     question && { ...question, members }
   )
-  const moves = preview.data?.moves ?? []
+  const { moves = [], isShare = false } = preview.data ?? {}
   async function move(): Promise<void> {
-    const { undo } = await applyMoves(group, moves)
-    notify(`Group ${group} ${effectText(moves)}.`, { undo: () => applyMoves(group, undo), undoLabel: 'Put back' })
+    const { undo } = await applyMoves(group, moves, isShare)
+    notify(`Group ${group} ${effectText(moves)}.`, {
+      undo: () => applyMoves(group, undo, isShare),
+      undoLabel: 'Put back'
+    })
   }
   const isReady = preview.isCurrent && members === 0 && moves.some(({ from, to }) => from !== to)
   return (
-    <ActDialog {...dialog} wide command={command ?? exactCommands(group, moves)} disabled={!isReady} onAct={move}>
+    <ActDialog
+      {...dialog}
+      wide
+      command={command ?? exactCommands(group, moves, isShare)}
+      disabled={!isReady}
+      onAct={move}
+    >
       <StopFirst members={members} />
       {children}
       <Previewed preview={preview} idle="Fill in the new position to see what changes.">
-        {() => <Moves moves={moves} />}
+        {() => <Moves moves={moves} isShare={isShare} />}
       </Previewed>
     </ActDialog>
   )
@@ -77,7 +87,7 @@ const columns: readonly Column<PreviewedMove>[] = [
   { title: 'Next record', kind: 'wide', cell: ({ next }) => <Next next={next} /> }
 ]
 
-function Moves({ moves }: OffsetPreviewAnswer) {
+function Moves({ moves, isShare }: OffsetPreviewAnswer) {
   if (moves.length === 0) return <Callout>There are no offsets to move. Name a topic and a position in it.</Callout>
   return (
     <>
@@ -85,6 +95,11 @@ function Moves({ moves }: OffsetPreviewAnswer) {
       <p role="status">
         <strong>The group {effectText(moves)}.</strong> <span class="muted">The old offsets are kept for a day.</span>
       </p>
+      {isShare && (
+        <Callout>
+          A share group gets all records from its new start on, also those that were done, and counts their tries anew.
+        </Callout>
+      )}
     </>
   )
 }

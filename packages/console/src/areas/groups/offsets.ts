@@ -22,24 +22,20 @@ export function effectText(moves: readonly OffsetMove[]): string {
 }
 
 /** The lines that set exactly these offsets. */
-export function exactCommands(group: string, moves: readonly OffsetMove[]): string {
-  return moves
+export function exactCommands(group: string, moves: readonly OffsetMove[], isShare = false): string {
+  const lines = moves
     .filter(({ from, to }) => from !== to)
     .map(({ topic, partition, to }) =>
       to === null
-        ? commandLine(
-            'kafka-consumer-groups.sh',
-            '--bootstrap-server',
-            'BROKER:9092',
-            '--delete-offsets',
-            '--group',
-            group,
-            '--topic',
-            `${topic}:${partition}`
-          )
-        : resetCommand(group, `${topic}:${partition}`, ['--to-offset', to])
+        ? removeCommand(group, isShare ? ['share', topic] : ['consumer', `${topic}:${partition}`])
+        : resetCommand(group, `${topic}:${partition}`, ['--to-offset', to, ...(isShare ? ['--share'] : [])])
     )
-    .join('\n')
+  return [...new Set(lines)].join('\n')
+}
+
+function removeCommand(group: string, [type, topic]: readonly [string, string]): string {
+  const options = ['--bootstrap-server', 'BROKER:9092', '--delete-offsets', '--group', group, '--topic', topic]
+  return commandLine(`kafka-${type}-groups.sh`, ...options)
 }
 
 export function resetCommand(group: string, topic: string | undefined, target: readonly string[]): string {

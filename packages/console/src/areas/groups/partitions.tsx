@@ -3,11 +3,29 @@ import { useSignal } from '@preact/signals'
 import { Button, type Column, countText, Empty, path, Table, Text, withQuery } from '../../ui/index.ts'
 import { MoveOffsets } from './move-offsets.tsx'
 import { partitionName } from './offsets.ts'
+import { PartitionStory, Waiting } from './share.tsx'
 import { Count, Dash, lagColumns } from './words.tsx'
 
 export function Partitions({ group }: { readonly group: GroupAnswer }) {
   const moved = useSignal<GroupPartition | undefined>(undefined)
   const members = new Map<string | null, GroupMemberRow>(group.members.map((member) => [member.id, member]))
+  const deliveries = new Map(group.share?.partitions.map((row) => [partitionName(row), row]))
+  // Scheduled records are counted in another column here.
+  const scheduled = group.share === null ? null : 0
+  const first: readonly Column<GroupPartition>[] =
+    group.share === null
+      ? [
+          { title: 'Member', cell: ({ member }) => <Reader member={members.get(member)} /> },
+          { title: 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> }
+        ]
+      : [
+          { title: 'Records', cell: (row) => <Waiting counts={deliveries.get(partitionName(row))?.counts} /> },
+          { title: 'Start', kind: 'number', cell: ({ committed }) => <Count value={committed} /> }
+        ]
+  function detail(row: GroupPartition) {
+    const found = deliveries.get(partitionName(row))
+    return found && (row.lag !== '0' || found.findings.length > 0) && <PartitionStory {...found} />
+  }
   const columns: readonly Column<GroupPartition>[] = [
     {
       title: 'Partition',
@@ -18,8 +36,7 @@ export function Partitions({ group }: { readonly group: GroupAnswer }) {
         </a>
       )
     },
-    { title: 'Member', cell: ({ member }) => <Reader member={members.get(member)} /> },
-    { title: 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> },
+    ...first,
     {
       title: 'End',
       kind: 'number',
@@ -30,7 +47,7 @@ export function Partitions({ group }: { readonly group: GroupAnswer }) {
         </>
       )
     },
-    ...lagColumns,
+    ...lagColumns.map((column) => ({ ...column, cell: (row: GroupPartition) => column.cell({ ...row, scheduled }) })),
     {
       title: 'Actions',
       kind: 'actions',
@@ -47,10 +64,17 @@ export function Partitions({ group }: { readonly group: GroupAnswer }) {
       )
     }
   ]
-  const empty = <Empty title="No offsets">The group has committed nothing in the topics that you may describe.</Empty>
+  const empty = <Empty title="No offsets">The group has none in the topics that you may describe.</Empty>
   return (
     <>
-      <Table label="Partitions" columns={columns} rows={group.partitions} rowKey={partitionName} empty={empty} />
+      <Table
+        label="Partitions"
+        columns={columns}
+        rows={group.partitions}
+        rowKey={partitionName}
+        detail={detail}
+        empty={empty}
+      />
       {moved.value && <MoveOffsets group={group} only={moved.value} onClose={() => (moved.value = undefined)} />}
     </>
   )

@@ -24,13 +24,24 @@ interface BehindProps {
   readonly lag: string | null
   readonly lagSeconds: number | null
   readonly isPartial?: boolean
+  /** Only share groups have it. */
+  readonly scheduled?: number | null
 }
 
-/** The age of the oldest unread record. */
-export function Behind({ lag, lagSeconds, isPartial = false }: BehindProps) {
+function Lag({ lag, scheduled }: BehindProps) {
+  return (
+    <>
+      <Count value={lag} /> {scheduled != null && scheduled > 0 && <small>{countText(scheduled)} scheduled</small>}
+    </>
+  )
+}
+
+/** The age of the oldest unread record. In a share group, of the oldest that waits for a worker. */
+export function Behind({ lag, lagSeconds, isPartial = false, scheduled }: BehindProps) {
   if (lag === null) return <Dash />
   if (lagSeconds === null || (lagSeconds === 0 && isPartial)) return <span class="muted">Unknown</span>
-  if (lagSeconds === 0) return <span class="muted">{lag === '0' ? 'Up to date' : 'Under 1 s'}</span>
+  const brief = scheduled == null ? 'Under 1 s' : 'No backlog'
+  if (lagSeconds === 0) return <span class="muted">{lag === '0' ? 'Up to date' : brief}</span>
   return <>{`${isPartial ? 'At least ' : ''}${durationText(lagSeconds * 1000)}`}</>
 }
 
@@ -38,7 +49,7 @@ export const lagColumns = [
   {
     title: 'Lag in records',
     kind: 'number',
-    cell: ({ lag }: BehindProps) => <Count value={lag} />,
+    cell: (row: BehindProps) => <Lag {...row} />,
     sortBy: ({ lag }: BehindProps) => Number(lag ?? -1)
   },
   {

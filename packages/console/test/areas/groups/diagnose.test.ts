@@ -17,7 +17,14 @@ const reading: GroupPartition = {
 const member = { id: 'a', clientId: 'a', host: '10.0.0.1', instanceId: null, assignment: [], heardAtMs: nowMs }
 
 function told(partition: Partial<GroupPartition>, group: Partial<GroupAnswer> = {}): string[] {
-  const observed = { lag: '4', partitions: [{ ...reading, ...partition }], members: [member], history: null, ...group }
+  const observed = {
+    lag: '4',
+    partitions: [{ ...reading, ...partition }],
+    members: [member],
+    history: null,
+    share: null,
+    ...group
+  }
   return diagnose(observed, nowMs).map(({ text }) => text)
 }
 
@@ -48,4 +55,10 @@ test.each<[string, Partial<GroupPartition>, Partial<GroupAnswer>]>([
   ['5 times in 10 min', {}, { history: leaves(5, 1000) }]
 ])('it tells: %s', (words, partition, group) => {
   expect(told(partition, group)).toEqual([expect.stringContaining(words)])
+})
+
+test('a share group may read partitions that are assigned to nobody', () => {
+  const share = { partitions: [], missing: [], deadLetters: null }
+  expect(told({ member: null }, { share })).toEqual([])
+  expect(told({ member: null }, { share, members: [] })).toEqual(['Its records wait until a worker asks for them.'])
 })

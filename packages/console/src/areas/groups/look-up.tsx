@@ -1,0 +1,85 @@
+import type { DeliveriesAnswer, GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import {
+  Command,
+  commandLine,
+  Empty,
+  Loaded,
+  query,
+  Select,
+  Sentence,
+  setQuery,
+  TextField,
+  useResource,
+  useSettled,
+  withQuery
+} from '../../ui/index.ts'
+import { partitionName } from './offsets.ts'
+import { PartitionStory } from './share.tsx'
+
+/** Tells what a share group has done with one record. The address holds the question. */
+export function LookUp({ group: { id, partitions } }: { readonly group: GroupAnswer }) {
+  const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
+  const typed = query.value.get('offset') ?? ''
+  // Offsets are shown with commas, and people copy them.
+  const offset = useSettled(typed.replaceAll(/[\s,]/g, ''))
+  if (chosen === undefined)
+    return <Empty title="No partitions">No worker has joined for a topic that you may see.</Empty>
+  const isNumber = /^\d{0,15}$/.test(offset)
+  return (
+    <>
+      <div class="columns">
+        <Select
+          label="Partition"
+          options={partitions.map(partitionName).map((name) => [name, name])}
+          value={partitionName(chosen)}
+          onChange={(partition) => setQuery({ partition })}
+        />
+        <TextField
+          numeric
+          label="Offset"
+          placeholder="The oldest that is not done"
+          error={isNumber ? undefined : 'An offset is a whole number.'}
+          value={typed}
+          onChange={(text) => setQuery({ offset: text || undefined })}
+        />
+      </div>
+      {isNumber && <Story id={id} place={chosen} offset={offset || undefined} />}
+    </>
+  )
+}
+
+function Story(props: { readonly id: string; readonly place: GroupPartition; readonly offset: string | undefined }) {
+  const { id, place, offset } = props
+  const { topic, partition } = place
+  const resource = useResource<DeliveriesAnswer>(withQuery('group/record', { id, topic, partition, offset }))
+  return (
+    <>
+      <Loaded resource={resource}>
+        {({ partitions: [found], missing }) => (
+          <div class="card" role="status">
+            {found === undefined ? (
+              <Sentence value={missing[0] ?? withoutLeader(place, offset)} />
+            ) : (
+              <PartitionStory {...found} {...(offset !== undefined && { label: 'Record' })} />
+            )}
+          </div>
+        )}
+      </Loaded>
+      <Command
+        line={commandLine(
+          'gregor',
+          'why',
+          `${partitionName(place)}${offset === undefined ? '' : `@${offset}`}`,
+          '--group',
+          id
+        )}
+      />
+    </>
+  )
+}
+
+function withoutLeader({ committed }: GroupPartition, offset: string | undefined): string {
+  if (committed !== null && offset !== undefined && BigInt(offset) < BigInt(committed))
+    return 'The record is done: it is before the start of the group.'
+  return 'No worker has asked for this partition lately, so nobody has the record. Its leader knows more when one does.'
+}

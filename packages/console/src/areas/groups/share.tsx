@@ -1,0 +1,104 @@
+import type { DeliveryCounts, PartitionDeliveries, ShareGroupFacts } from '@gregor/console-api/answers'
+import { Badge, Callout, countText, Facts, path, Sentence, Text, timeText, withQuery } from '../../ui/index.ts'
+import { Dash } from './words.tsx'
+
+const states = Object.entries({
+  acquired: 'In flight',
+  scheduled: 'Scheduled',
+  backoff: 'In backoff',
+  blocked: 'Blocked by key',
+  archiving: 'To dead letters'
+}) as [keyof DeliveryCounts, string][]
+
+/** What all leaders know of the records of a share group, and where those go that it gives up. */
+export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts) {
+  const total = (state: keyof DeliveryCounts) =>
+    partitions.length === 0 ? <Dash /> : countText(partitions.reduce((sum, { counts }) => sum + counts[state], 0))
+  return (
+    <>
+      <Facts
+        facts={{
+          ...Object.fromEntries(states.map(([state, words]) => [words, total(state)])),
+          'Dead-letter topic': <DeadLetterTopic deadLetters={deadLetters} />
+        }}
+      />
+      {missing.length > 0 && (
+        <Callout tone="warn">
+          <strong>These figures may be too low.</strong> <Sentence value={missing.join('\n')} />
+        </Callout>
+      )}
+      {deadLetters?.fault != null && (
+        <Callout tone="warn">
+          <Sentence value={deadLetters.fault} />
+        </Callout>
+      )}
+      {deadLetters?.areCopies === false && (
+        <Callout>
+          <strong>Records are not copied to the dead letters.</strong> A dead letter only says where its record is, and
+          retention may delete that. Set <code>errors.deadletterqueue.copy.record.enable</code> to keep key and value.
+        </Callout>
+      )}
+    </>
+  )
+}
+
+function DeadLetterTopic({ deadLetters }: Pick<ShareGroupFacts, 'deadLetters'>) {
+  if (deadLetters === null)
+    return (
+      <>
+        None <small>What fails is dropped</small>
+      </>
+    )
+  const name = <Text value={deadLetters.topic} />
+  if (!deadLetters.isMissing) return <a href={path`#/topics/${deadLetters.topic}`}>{name}</a>
+  return (
+    <>
+      {name} <small>Does not exist</small>
+    </>
+  )
+}
+
+/** Without counts, no worker has asked the leader lately. */
+export function Waiting({ counts }: { readonly counts: DeliveryCounts | undefined }) {
+  const present = states.filter(([state]) => (counts?.[state] ?? 0) > 0)
+  if (counts === undefined || present.length === 0) return <Dash />
+  return (
+    <span class="row">
+      {present.map(([state, words]) => (
+        <Badge key={state} tone={state === 'acquired' ? 'info' : 'neutral'}>
+          {countText(counts[state])} {words.toLowerCase()}
+        </Badge>
+      ))}
+    </span>
+  )
+}
+
+export function PartitionStory(props: PartitionDeliveries & { readonly label?: string }) {
+  const { topic, partition, record, findings, label = 'Oldest that is not done' } = props
+  return (
+    <div class="stack">
+      <p>
+        <span class="muted">{label}:</span>{' '}
+        <a href={withQuery(path`#/topics/${topic}`, { partition, from: 'offset', at: record.offset })}>
+          offset {countText(record.offset)}
+        </a>
+        .{' '}
+        <strong>
+          <Sentence value={`${record.status}.`} />
+        </strong>{' '}
+        <WithTimes text={record.details.join(' ')} />
+      </p>
+      {findings.map((finding) => (
+        <Callout key={finding} tone="warn">
+          <Sentence value={finding} />
+        </Callout>
+      ))}
+    </div>
+  )
+}
+
+/** The broker writes times in UTC. They are shown in the zone of the console, to the second. */
+function WithTimes({ text }: { readonly text: string }) {
+  const local = (iso: string): string => timeText(Date.parse(iso)).replace(/\.\d+$/, '')
+  return <Sentence value={text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, local)} />
+}
