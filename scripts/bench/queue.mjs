@@ -27,10 +27,10 @@ export async function runQueue({ seconds, profileFolder }) {
       'a share group': {},
       'in order by key': { 'share.ordering': 'key' }
     })) {
-      // The first group has the brokers compile their hot paths.
-      await drain(topic, await createShareGroup(cluster, topic, configs), records / 4)
+      // The first group has the brokers compile their hot paths. That takes thousands of requests, so these are small.
+      await drain(topic, await createShareGroup(cluster, topic, configs), { records: records / 20, maxRecords: 10 })
       const groupId = await createShareGroup(cluster, topic, configs)
-      figures[name] = await costOf(cluster, () => drain(topic, groupId, records))
+      figures[name] = await costOf(cluster, () => drain(topic, groupId, { records }))
     }
   } finally {
     await cluster.stop()
@@ -61,10 +61,10 @@ function batchFrom(firstKey) {
 }
 
 /** Members, each with its part of every leader's partitions, accept at least so many records. Resolves with their number. */
-async function drain({ topicId, byLeader }, groupId, records) {
+async function drain({ topicId, byLeader }, groupId, { records, maxRecords }) {
   let acquired = 0
   const work = async (port, partitions) => {
-    const session = await openShareSession(port, { groupId, topicId, partitions })
+    const session = await openShareSession(port, { groupId, topicId, partitions, maxRecords })
     while (acquired < records) {
       const more = await session.fetch()
       acquired += more

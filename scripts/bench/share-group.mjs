@@ -9,6 +9,7 @@ import { eventually } from './eventually.mjs'
 
 const GROUP_RESOURCE = 32
 const ACCEPT = 1
+const RECORD_LIMIT = 1
 const FINAL_EPOCH = -1
 /** The default of Java's `max.poll.records`. */
 const RECORDS_PER_FETCH = 500
@@ -49,9 +50,9 @@ async function configure(ports, resourceName, wanted) {
  * A member's session with a leader, which reads no records and accepts all with its next fetch. It sends no heartbeats: leaders do
  * not ask who is a member.
  */
-export async function openShareSession(port, { groupId, topicId, partitions }) {
+export async function openShareSession(port, { groupId, topicId, partitions, maxRecords = RECORDS_PER_FETCH }) {
   const connection = await openConnection(port)
-  const limits = { minBytes: 1, maxBytes: 50 << 20, maxRecords: RECORDS_PER_FETCH, batchSize: RECORDS_PER_FETCH }
+  const limits = { minBytes: 1, maxBytes: 50 << 20, maxRecords, batchSize: maxRecords, shareAcquireMode: RECORD_LIMIT }
   const usual = { groupId, memberId: randomUUID(), forgottenTopicsData: [], ...limits }
   let epoch = 0
   let named = partitions.map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] }))
