@@ -96,6 +96,15 @@ function ends(tell: (story: Story) => void, ...configs: MetadataRecord[]): strin
 const unclean = configRecord('unclean.leader.election.enable', 'true')
 
 describe('a partition in good order', () => {
+  test('commits what a follower has flushed in the moment in which its disk failed', () => {
+    const outcome = ends((story) => {
+      story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
+      story.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))
+      story.log(1, (log) => log.commit(1))
+    })
+    expect(outcome).toBe('none')
+  })
+
   test('commits, fails over, truncates what was not committed, and goes on', () => {
     const outcome = ends((story) => {
       story

@@ -12,7 +12,7 @@ import type { HostedLog, PartitionHistory } from './history.ts'
 import { checkFenced, LeaderCompleteness } from './leader-completeness.ts'
 import { LogBounds } from './log-bounds.ts'
 import { OneLeaderPerEpoch } from './one-leader-per-epoch.ts'
-import { hasMoved, hostedLog, noteCopy, noteExposed, positionOf } from './positions.ts'
+import { hasMoved, hostedLog, noteCopy, noteExposed, noteLastFlush, positionOf } from './positions.ts'
 import type { PartitionRule } from './rule.ts'
 import { StableOffset } from './stable-offset.ts'
 
@@ -94,6 +94,7 @@ export class PartitionChecker implements Checker {
     for (const hosting of watched.hostings.values()) {
       const { hosted } = hosting
       if (hosted === undefined || hosted.log.failure !== undefined) {
+        if (hosted !== undefined) noteLastFlush(hosted)
         const log = logs.get(hosting.topicId, hosting.partition)
         if (log !== undefined && log !== hosted?.log) this.#open(node, hosting, log)
       } else if (hasMoved(hosted)) this.#move(hosted)

@@ -41,6 +41,14 @@ export function noteCopy({ copy, flushed, logEnd, logStart }: HostedLog): void {
   copy.logEnd = logEnd
 }
 
+/** Of a log that has failed: one sync may have ended well in the very event in which the next write failed. */
+export function noteLastFlush(hosted: HostedLog): void {
+  const { log, copy, flushed } = hosted
+  if (log.flushedOffset <= flushed) return
+  hosted.flushed = log.flushedOffset
+  copy.durable = Math.max(copy.durable, log.flushedOffset)
+}
+
 /** What a leader shows to clients. */
 export function noteExposed({ history, leaderEpoch, highWatermark, logStart }: HostedLog): void {
   if (leaderEpoch < 0) return
