@@ -1,3 +1,4 @@
+import type { NewRecord } from '@gregor/protocol'
 import type { ClientProcess } from '../client/client-process.ts'
 import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import type { TransactionHistory } from './transaction-history.ts'
@@ -15,6 +16,8 @@ export interface TransactionalClientOptions {
   readonly implicit: boolean
   /** After this long without success what is sent is given up, and the transaction aborted. */
   readonly deliveryTimeoutMs: number
+  /** Gives key and headers of the next record. Default: it has none. */
+  readonly labels?: () => Pick<NewRecord, 'key' | 'headers'>
 }
 
 /** What the requests of a transactional producer have in common. */

@@ -4,7 +4,7 @@ import { ProduceApi, type PartitionProduceResponse } from '@gregor/protocol/mess
 import { checkCode } from '../history/codes.ts'
 import { describeSend, type Send } from '../history/sends.ts'
 import type { ProducerState, Step } from './producer-state.ts'
-import { describeTransaction, type Transaction, type TransactionalSend } from './transaction.ts'
+import { describeTransaction, type ProducerIdentity, type Transaction, type TransactionalSend } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
 /** Values of records; no two batches of a run have the same. */
@@ -14,7 +14,7 @@ const BROKER_TIMEOUT_MS = 1500
 const NO_LEADER = -1
 
 export function makeBatch(
-  { process, history }: ProducerState,
+  { process, history, options: { labels } }: ProducerState,
   options: {
     readonly transaction: Transaction
     readonly log: TransactionLog
@@ -26,6 +26,7 @@ export function makeBatch(
   const timestamp = Math.max(0, Math.floor(process.world.clock.wallMs()))
   const records = values.map((value) => ({
     key: null,
+    ...labels?.(),
     value: Buffer.from(`${transaction.id} ${process.name} ${value}`),
     timestamp
   }))
@@ -46,12 +47,14 @@ export async function sendAll(
   const { process, options } = client
   const { view } = process.client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
+  // A retry is acknowledged for its first attempt, which may have come before the fence.
+  const fencedBefore = client.history.newest(options.transactionalId)
   let left = batches
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {
     const byLeader = groupBy(left, ({ log }) => view.leadership(log.topic, log.index)?.leaderId ?? NO_LEADER)
     byLeader.delete(NO_LEADER)
     const steps = await Promise.all(
-      Array.from(byLeader, ([leader, some]) => sendOnce(client, transaction, { leader, some }))
+      Array.from(byLeader, ([leader, some]) => sendOnce(client, transaction, { leader, some, fencedBefore }))
     )
     if (steps.flat().includes('abort')) break
     left = left.filter(({ send }) => send.ackedAt === undefined)
@@ -66,13 +69,17 @@ export async function sendAll(
 async function sendOnce(
   client: ProducerState,
   transaction: Transaction,
-  { leader, some }: { readonly leader: number; readonly some: readonly TransactionalSend[] }
+  attempt: {
+    readonly leader: number
+    readonly some: readonly TransactionalSend[]
+    readonly fencedBefore: ProducerIdentity | undefined
+  }
 ): Promise<Step[]> {
+  const { leader, some, fencedBefore } = attempt
   const { process, history, options } = client
   const { transactionalId } = options
   const { view } = process.client
   const version = (options.implicit ? 12 : 10) + process.world.random.int(2)
-  const fencedBefore = history.newest(transactionalId)
   for (const { send } of some) send.attempts++
   const topicData = Array.from(
     groupBy(some, ({ log }) => log.topic),
