@@ -110,12 +110,15 @@ export interface WorkloadShape {
     readonly partitions: number
     readonly replicationFactor: number
     readonly minInsyncReplicas: number
+    readonly configs?: Readonly<Record<string, string>>
   }[]
 }
 
 /** Simulated clients with one purpose, and the check of all that they were told. */
 export interface Workload {
   readonly name: string
+  /** What must be done before any trouble, once the topics are there. */
+  prepare?(): Promise<void>
   start(): void
   /** Starts nothing new; what is under way comes to its end. */
   stop(): void

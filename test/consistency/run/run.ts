@@ -13,7 +13,7 @@ import {
   readToTheEnd
 } from '../clients/final-read.ts'
 import { LogLoad } from '../clients/log-load.ts'
-import { socketWorld } from '../clients/socket-world.ts'
+import { socketWorld } from '../../support/socket-world.ts'
 import { TransactionLoad } from '../clients/transaction-load.ts'
 import { Observer } from '../faults/observer.ts'
 import { drawFaults } from './draw-faults.ts'

@@ -2,11 +2,13 @@ import type { SimCluster } from '../world/sim-cluster.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { workingDisk } from '../world/sim-disk.ts'
 import type { FaultKind, FaultRates } from './rates.ts'
+import { Steps } from './steps.ts'
 import { strike } from './strikes.ts'
 
 /** Brings trouble over a cluster at random moments, and takes it all away again. */
 export class FaultInjector {
   readonly struck = new Map<FaultKind, number>()
+  readonly steps = new Steps()
   readonly #cluster: SimCluster
   readonly #rates: FaultRates
   readonly #random: SeededRandom
@@ -39,9 +41,8 @@ export class FaultInjector {
   #later(kind: FaultKind, everyMs: number): void {
     const delayMs = -Math.log(1 - this.#random.fraction()) * everyMs
     this.#plan(delayMs, kind, () => {
-      if (
-        strike(kind, { cluster: this.#cluster, random: this.#random, later: (ms, run) => this.#plan(ms, kind, run) })
-      ) {
+      const later = (ms: number, run: () => void): void => this.#plan(ms, kind, run)
+      if (strike(kind, { cluster: this.#cluster, random: this.#random, steps: this.steps, later })) {
         this.struck.set(kind, (this.struck.get(kind) ?? 0) + 1)
       }
       this.#later(kind, everyMs)

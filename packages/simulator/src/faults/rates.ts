@@ -25,7 +25,8 @@ export const faultKinds = [
   'clockJump',
   'logDirFails',
   'noDescriptors',
-  'strikeMove'
+  'strikeMove',
+  'strikeQueue'
 ] as const
 
 export type FaultKind = (typeof faultKinds)[number]
@@ -57,7 +58,8 @@ const most: Record<FaultKind, number> = {
   clockJump: 20,
   logDirFails: 40,
   noDescriptors: 40,
-  strikeMove: 120
+  strikeMove: 120,
+  strikeQueue: 60
 }
 
 /** Of a cluster whose nodes have two log dirs, one of which fails in most of the runs. */
@@ -82,7 +84,18 @@ export function withStruckMoves(faults: FaultRates, random: SeededRandom): Fault
   return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
 }
 
-const drawnElsewhere: ReadonlySet<FaultKind> = new Set(['logDirFails', 'slow', 'noDescriptors', 'strikeMove'])
+/** Of a cluster with share groups. */
+export function withStruckQueues(faults: FaultRates, random: SeededRandom): FaultRates {
+  return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
+}
+
+const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
+  'logDirFails',
+  'slow',
+  'noDescriptors',
+  'strikeMove',
+  'strikeQueue'
+])
 
 /** Each kind is off in most of the runs. In some, those that are there come thick and fast. */
 export function drawFaults(random: SeededRandom): FaultRates {

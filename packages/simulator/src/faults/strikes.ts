@@ -1,14 +1,17 @@
 import { brokerKeys } from '@gregor/config'
+import { queueSteps, queueTopics } from '../workloads/queues/settings.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 import type { SimNode } from '../world/sim-node.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { spareDir } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
+import type { Steps } from './steps.ts'
 
 export interface Strike {
   readonly cluster: SimCluster
   readonly random: SeededRandom
+  readonly steps: Steps
   /** Plans a later part of this trouble; it does not happen once the run heals. */
   readonly later: (delayMs: number, run: () => void) => void
 }
@@ -41,12 +44,13 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
       node.stop()
       bootWhenDown(context, node, context.random.skewed(200, 6_000))
     }),
-  isolate: ({ cluster, random, later }) => {
+  isolate: (context) => {
+    const { cluster, random } = context
     const node = random.pick(cluster.nodes)!
     const clientsToo = random.chance(0.5)
     const others = cluster.hosts.filter((host) => host !== node.id && (clientsToo || host <= cluster.nodes.length))
     return cutFor(
-      { cluster, random, later },
+      context,
       others.flatMap((other) => bothWays(node.id, other))
     )
   },
@@ -156,7 +160,7 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
     withNode(context, up(context), (node) => {
       const { random } = context
       const jumpMs = random.pick([10_000, 3_600_000, 86_400_000 * 365])! * random.between(-1, 1)
-      node.process!.clockError.wallOffsetMs += jumpMs
+      node.setClock(node.process!.clockError.wallOffsetMs + jumpMs)
     }),
   strikeMove: (context) => {
     whenMoving(context, (nodes) => {
@@ -167,7 +171,30 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
       else powerCutAndBoot(context, node)
     })
     return true
+  },
+  strikeQueue: (context) => {
+    const { cluster, random, later } = context
+    context.steps.atNext(random.pick(queueSteps)!, (askedId) =>
+      later(random.skewed(0, 60), () => {
+        const topic = random.pick([undefined, undefined, ...topicsBehindQueues])
+        const nodes = topic === undefined ? [cluster.node(askedId)] : leaders(context, topic)
+        withNode(context, nodes, (node) => random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, node))
+      })
+    )
+    return true
   }
+}
+
+/** Their leaders are the share coordinators, the group coordinators, and those who take dead letters. */
+const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
+
+/** Clients still reach it, so it goes on as a leader until it learns better. */
+function cutOffFromNodes(context: Strike, node: SimNode): void {
+  const others = context.cluster.nodes.filter((other) => other !== node)
+  cutFor(
+    context,
+    others.flatMap((other) => bothWays(node.id, other.id))
+  )
 }
 
 /** Waits for a partition that moves, and then for any step of the move. Tells who takes part in it, and who decides on it. */
@@ -194,10 +221,13 @@ function controllers({ cluster }: Strike): SimNode[] {
   return cluster.nodes.filter((node) => node.running?.controller.isActive === true)
 }
 
-function leaders(context: Strike): SimNode[] {
+/** Of one topic, or of any. */
+function leaders(context: Strike, topic?: string): SimNode[] {
   const image = up(context)[0]?.running?.controller.image
   const leading = new Set<number>()
-  for (const { partitions } of image?.topics.values() ?? []) for (const { leader } of partitions) leading.add(leader)
+  for (const { name, partitions } of image?.topics.values() ?? []) {
+    if (name === (topic ?? name)) for (const { leader } of partitions) leading.add(leader)
+  }
   return up(context).filter(({ id }) => leading.has(id))
 }
 

@@ -8,7 +8,8 @@ import { Tally } from './tally.ts'
 const usage = `npm run simulate -- --seed N [--log] [--trace]       one seed, told in full
 npm run simulate -- [--first N] --seeds M             seeds N … N + M - 1
 npm run simulate -- [--first N] --minutes M           seeds from N on, for M minutes
-   --jobs N   processes (default 2)    --stop   ends at the first failure`
+   --jobs N   processes (default 2)    --stop   ends at the first failure
+   --queues   every run has share groups`
 
 /** Between two signs of life of a long range. */
 const seedsPerWord = 1_000
@@ -24,10 +25,11 @@ async function main(): Promise<number> {
       jobs: { type: 'string', default: '2' },
       log: { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
+      queues: { type: 'boolean', default: false },
       stop: { type: 'boolean', default: false }
     }
   })
-  const { seed, first, seeds, minutes, jobs, stop } = values
+  const { seed, first, seeds, minutes, jobs, stop, queues } = values
   if (seed !== undefined) return one(whole('seed', seed), values)
   if (seeds === undefined && minutes === undefined) {
     console.error(usage)
@@ -35,11 +37,15 @@ async function main(): Promise<number> {
   }
   const count = seeds === undefined ? Number.POSITIVE_INFINITY : whole('seeds', seeds)
   const forMs = minutes === undefined ? Number.POSITIVE_INFINITY : whole('minutes', minutes) * 60_000
-  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs), stop })
+  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs), stop, queues })
 }
 
-async function one(seed: number, options: { readonly log: boolean; readonly trace: boolean }): Promise<number> {
+async function one(
+  seed: number,
+  options: { readonly log: boolean; readonly trace: boolean; readonly queues: boolean }
+): Promise<number> {
   const report = await runSeed(seed, {
+    queues: options.queues,
     ...(options.log ? { logger: (nowMs: () => number) => consoleLogger(nowMs) } : {}),
     ...(options.trace ? { onTrace: (line: string) => void process.stdout.write(line) } : {})
   })
@@ -59,8 +65,9 @@ async function many(options: {
   readonly forMs: number
   readonly jobs: number
   readonly stop: boolean
+  readonly queues: boolean
 }): Promise<number> {
-  const { first, count, forMs, jobs, stop } = options
+  const { first, count, forMs, jobs, stop, queues } = options
   const tally = new Tally()
   const startMs = performance.now()
   let given = 0
@@ -68,14 +75,14 @@ async function many(options: {
     jobs,
     next: () => {
       const over = given >= count || performance.now() - startMs > forMs || (stop && tally.failures > 0)
-      return over ? undefined : first + given++
+      return over ? undefined : { seed: first + given++, queues }
     },
     onResult: (result) => {
       tally.add(result)
       if (tally.seeds % seedsPerWord === 0) console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
-      console.log(`  again: npm run simulate -- --seed ${result.seed}`)
+      console.log(`  again: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}`)
     }
   })
   console.log(tally.text(performance.now() - startMs, jobs))

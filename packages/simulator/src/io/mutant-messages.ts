@@ -2,6 +2,8 @@
 export interface MutantOrder {
   /** Undefined = the code as it is. */
   readonly mutant: string | undefined
+  /** Every seed runs with share groups. */
+  readonly queues: boolean
   readonly firstSeed: number
   readonly lastSeed: number
 }

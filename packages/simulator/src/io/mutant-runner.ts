@@ -24,7 +24,7 @@ const hangsMax = 3
 export class MutantRunner {
   readonly #options: MutantRunOptions
   /** Whether a seed passes without any mutant: it only tells of a mutant if so. */
-  readonly #passesClean = new Map<number, Promise<boolean>>()
+  readonly #passesClean = new Map<string, Promise<boolean>>()
 
   constructor(options: MutantRunOptions) {
     this.#options = options
@@ -33,11 +33,12 @@ export class MutantRunner {
   /** Runs seeds until one catches the mutant. */
   async try(mutant: Mutant): Promise<MutantResult> {
     const { seedsMax } = this.#options
+    const queues = mutant.queues === true
     let hangs = 0
     for (let firstSeed = 1; firstSeed <= seedsMax;) {
-      const end = await this.#run({ mutant: mutant.name, firstSeed, lastSeed: seedsMax })
+      const end = await this.#run({ mutant: mutant.name, queues, firstSeed, lastSeed: seedsMax })
       if (end.kind === 'passed') break
-      if (end.kind === 'failed' && (await this.#passes(end.seed))) {
+      if (end.kind === 'failed' && (await this.#passes(end.seed, queues))) {
         const { seed, invariant, message } = end
         return { mutant, outcome: 'caught', seeds: seed, foundBy: invariant, message }
       }
@@ -51,12 +52,13 @@ export class MutantRunner {
     return { mutant, outcome, seeds, foundBy: undefined, message: undefined }
   }
 
-  #passes(seed: number): Promise<boolean> {
-    const known = this.#passesClean.get(seed)
+  #passes(seed: number, queues: boolean): Promise<boolean> {
+    const run = `${seed} ${queues}`
+    const known = this.#passesClean.get(run)
     if (known !== undefined) return known
-    const order = { mutant: undefined, firstSeed: seed, lastSeed: seed }
+    const order = { mutant: undefined, queues, firstSeed: seed, lastSeed: seed }
     const passes = this.#run(order).then(({ kind }) => kind === 'passed')
-    this.#passesClean.set(seed, passes)
+    this.#passesClean.set(run, passes)
     return passes
   }
 

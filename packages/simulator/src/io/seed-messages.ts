@@ -1,6 +1,8 @@
 /** What a worker is asked to run. */
 export interface SeedTask {
   readonly seed: number
+  /** With share groups, whatever the seed draws. */
+  readonly queues: boolean
 }
 
 /** What came of it. */

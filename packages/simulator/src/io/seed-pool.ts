@@ -11,7 +11,7 @@ const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
 /** Runs the seeds that `next` gives, until it gives none, in `jobs` processes. */
 export async function runSeeds(options: {
   readonly jobs: number
-  readonly next: () => number | undefined
+  readonly next: () => SeedTask | undefined
   readonly onResult: (result: SeedResult) => void
 }): Promise<void> {
   await Promise.all(Array.from({ length: options.jobs }, () => runOne(options)))
@@ -21,12 +21,12 @@ async function runOne({
   next,
   onResult
 }: {
-  readonly next: () => number | undefined
+  readonly next: () => SeedTask | undefined
   readonly onResult: (result: SeedResult) => void
 }): Promise<void> {
   let child = fork(worker, { execArgv })
-  for (let seed = next(); seed !== undefined; seed = next()) {
-    const result = await ask(child, seed)
+  for (let task = next(); task !== undefined; task = next()) {
+    const result = await ask(child, task)
     onResult(result)
     if (child.exitCode !== null || child.signalCode !== null || child.killed) child = fork(worker, { execArgv })
   }
@@ -34,7 +34,7 @@ async function runOne({
 }
 
 /** A worker that ends or hangs gives a failure too. */
-function ask(child: ChildProcess, seed: number): Promise<SeedResult> {
+function ask(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
   return new Promise((resolve) => {
     const end = (result: SeedResult): void => {
       clearTimeout(timer)
@@ -44,7 +44,7 @@ function ask(child: ChildProcess, seed: number): Promise<SeedResult> {
     }
     const failed = (invariant: string, message: string): SeedResult => {
       const failure = { invariant, message }
-      return { seed, failure, traceHash: '', simulatedMs: 0, events: 0, faults: {}, counts: {} }
+      return { seed: task.seed, failure, traceHash: '', simulatedMs: 0, events: 0, faults: {}, counts: {} }
     }
     const onExit = (code: number | null): void => end(failed('crash', `the worker ended with code ${code}`))
     const timer = setTimeout(() => {
@@ -54,7 +54,6 @@ function ask(child: ChildProcess, seed: number): Promise<SeedResult> {
     }, seedMsMax)
     child.once('message', end)
     child.once('exit', onExit)
-    const task: SeedTask = { seed }
     child.send(task)
   })
 }

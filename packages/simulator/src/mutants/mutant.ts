@@ -16,6 +16,8 @@ export interface Mutant {
   readonly bug?: string
   /** The invariants that may show it, by their codes in docs/reference/codes.md. */
   readonly violates: readonly string[]
+  /** Only share groups meet it: every seed runs with them. */
+  readonly queues?: true
   /** Set when the simulator hardly ever meets it. Undefined = the simulator must find it. */
   readonly outside?: Outside
 }

@@ -4,7 +4,6 @@ import type { NetworkTemper } from '../world/network.ts'
 import { SeededRandom } from '../world/random.ts'
 import { type DiskTemper, mainDir, spareDir } from '../world/sim-disk.ts'
 import { type ClockError, perfectClock } from '../world/sim-process.ts'
-import type { WorkloadDraw } from '../workloads/all-workloads.ts'
 import { transactionTopics } from '../workloads/transactions/transactions-workload.ts'
 import {
   type FaultRates,
@@ -14,27 +13,19 @@ import {
   withSlowProcesses,
   withStruckMoves
 } from '../faults/rates.ts'
+import { hasQueues, withQueues } from './draw-queues.ts'
+import type { Draw } from './drawn.ts'
 
-/** Everything that is decided before a run begins. */
-export interface Draw extends WorkloadDraw {
-  readonly nodeCount: number
-  readonly network: NetworkTemper
-  readonly disk: DiskTemper
-  readonly faults: FaultRates
-  /** No trouble but slow processes. */
-  readonly calm: boolean
-  /** Simulated time with faults. */
-  readonly safetyMs: number
-  readonly properties: readonly string[]
-  readonly clockErrors: readonly ClockError[]
-  /** `log.dirs` of every node. */
-  readonly logDirs: readonly string[]
+export interface DrawOptions {
+  /** The run has share groups, whether or not its seed draws them. */
+  readonly queues?: boolean
 }
 
 /** Draws a run: most seeds have few kinds of trouble, so that each kind meets a cluster that otherwise works. */
-export function drawRun(seed: number): Draw {
+export function drawRun(seed: number, { queues = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
-  const draw = drawTroubledRun(seed)
+  const troubled = drawTroubledRun(seed)
+  const draw = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
   if (random.chance(0.02)) return becalmed(draw, random)
   return random.chance(0.1) ? { ...draw, faults: withSlowProcesses(draw.faults, random) } : draw
 }
@@ -65,9 +56,11 @@ function drawTroubledRun(seed: number): Draw {
     shape: drawShape(random, nodeCount),
     transactions: drawTransactions(seed),
     groups,
+    queues: undefined,
     network: drawNetwork(random),
     disk: drawDisk(random),
     faults: withShortages(twoDirs ? withLogDirFailures(drawFaults(random), dirsRandom) : drawFaults(random)),
+    warmUpMs: 0,
     safetyMs: random.between(1_000, 4_500),
     properties: [
       ...drawProperties(random, nodeCount),

@@ -1,16 +1,17 @@
 import { type Logger, silentLogger } from '@gregor/base'
 import { drainMicrotasks, inCallback } from '../io/turn.ts'
 import { allCheckers } from '../checkers/all-checkers.ts'
-import { createWorkloads } from '../workloads/all-workloads.ts'
+import { createWorkloads, wholeShape } from '../workloads/all-workloads.ts'
 import { createTopicsWorkload } from '../workloads/topics.ts'
 import { FaultInjector } from '../faults/fault-injector.ts'
 import type { FaultKind } from '../faults/rates.ts'
 import { Violation, type Workload } from '../types.ts'
 import { SimCluster } from '../world/sim-cluster.ts'
 import { Trace } from '../world/trace.ts'
-import { type Draw, drawRun } from './draw.ts'
+import { type DrawOptions, drawRun } from './draw.ts'
+import type { Draw } from './drawn.ts'
 
-export interface RunOptions {
+export interface RunOptions extends DrawOptions {
   /** Gets every line of the trace. */
   readonly onTrace?: (line: string) => void
   /** Gets what the nodes log; default: nobody does. */
@@ -43,7 +44,7 @@ const workMs = 2_000
 
 /** Runs one seed from boot to the last comparison. Never rejects: what goes wrong is in the report. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const draw = drawRun(seed)
+  const draw = drawRun(seed, options)
   const trace = new Trace(options.onTrace)
   const cluster = new SimCluster({
     seed,
@@ -113,9 +114,7 @@ class Run {
       () => `the cluster does not start: ${this.#state()}`
     )
 
-    const { shape, transactions } = this.#draw
-    const all = { topics: [...shape.topics, ...(transactions?.topics ?? [])] }
-    const topics = createTopicsWorkload(cluster.clientWorld('admin'), all)
+    const topics = createTopicsWorkload(cluster.clientWorld('admin'), wholeShape(this.#draw))
     topics.start()
     await this.#until(
       'L1',
@@ -124,8 +123,17 @@ class Run {
       () => 'the topics are not created'
     )
 
-    this.#workloads = [topics, ...createWorkloads((name) => cluster.clientWorld(name), this.#draw)]
-    for (const workload of this.#workloads.slice(1)) workload.start()
+    const workloads = createWorkloads((name) => cluster.clientWorld(name), this.#draw, {
+      clockRangeOf: (nodeId) => cluster.node(nodeId).clockRange,
+      onStep: (step, nodeId) => this.injector.steps.taken(step, nodeId)
+    })
+    this.#workloads = [topics, ...workloads]
+    for (const workload of workloads) {
+      if (workload.prepare !== undefined)
+        await this.#await(() => workload.prepare!(), `preparation of ${workload.name}`)
+    }
+    for (const workload of workloads) workload.start()
+    if (this.#draw.warmUpMs > 0) await cluster.run(this.#draw.warmUpMs)
     cluster.note('trouble begins')
     cluster.onlySlow = this.#draw.calm
     this.injector.start()
@@ -134,6 +142,8 @@ class Run {
 
     cluster.note('healing')
     this.injector.heal()
+    // By a clock that is a year behind, no job with a time would ever be due.
+    if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
     await cluster.run(workMs, () => this.#cluster.atEase())
     await cluster.run(300)
     for (const workload of this.#workloads) workload.stop()
@@ -173,15 +183,15 @@ class Run {
     }
 
     cluster.note('checks')
-    await this.#check(() => Promise.all(this.#workloads.map((workload) => workload.check())), 'workloads')
-    await this.#check(() => cluster.watch.atEnd(), 'checkers')
+    await this.#await(() => Promise.all(this.#workloads.map((workload) => workload.check())), 'check of workloads')
+    await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** Simulated time goes on while a check reads. */
-  async #check(check: () => Promise<unknown>, name: string): Promise<void> {
+  /** Simulated time goes on while the task waits for answers. */
+  async #await(task: () => Promise<unknown>, name: string): Promise<void> {
     if (this.#cluster.watch.failure !== undefined) return
     let over = false
-    check().then(
+    task().then(
       () => {
         over = true
       },
@@ -191,7 +201,7 @@ class Run {
       'L1',
       limitsMs.check,
       () => over,
-      () => `the check of ${name} does not end`
+      () => `the ${name} does not end`
     )
   }
 

@@ -7,8 +7,13 @@ import {
 import { createGroupsWorkload } from './groups/groups-workload.ts'
 import { createLogWorkload } from './log/log-workload.ts'
 import { createMovesWorkload, type MovesSettings } from './moves/moves-workload.ts'
+import { createQueuesWorkload } from './queues/queues-workload.ts'
+import { type QueueSettings, queueShape, type QueueSurroundings } from './queues/settings.ts'
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
+
+/** Of the cluster itself, in every run. */
+const internalTopics = ['__consumer_offsets', '__transaction_state']
 
 /** What clients of a run do. */
 export interface WorkloadDraw {
@@ -22,19 +27,29 @@ export interface WorkloadDraw {
     /** A group of the consumer protocol (KIP-848); undefined = there is none. */
     readonly consumer: ConsumerGroupsSettings | undefined
   }
+  /** Share groups; undefined = this run has none. */
+  readonly queues: QueueSettings | undefined
   /** Undefined = every partition stays where it was created. */
   readonly moves: MovesSettings | undefined
 }
 
+/** The topics of all workloads. */
+export function wholeShape({ shape, transactions, queues }: WorkloadDraw): WorkloadShape {
+  return { topics: [shape, transactions, queues && queueShape(queues)].flatMap((one) => one?.topics ?? []) }
+}
+
 /** What runs while there is trouble, when the topics of the shapes are there. */
-export function createWorkloads(worldOf: WorldOf, { shape, transactions, groups, moves }: WorkloadDraw): Workload[] {
+export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, surroundings: QueueSurroundings): Workload[] {
+  const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
   if (groups.consumer !== undefined) workloads.push(createConsumerGroupsWorkload(worldOf, shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
+  if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, surroundings))
   if (moves !== undefined) {
-    const all = { topics: [...shape.topics, ...(transactions?.topics ?? [])] }
-    workloads.push(createMovesWorkload(worldOf, all, moves))
+    const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
+    if (queues !== undefined) topics.push('__share_group_state')
+    workloads.push(createMovesWorkload(worldOf, topics, moves))
   }
   return workloads
 }

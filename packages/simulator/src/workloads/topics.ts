@@ -66,12 +66,16 @@ class TopicsWorkload implements Workload {
     const missing = this.#shape.topics.filter(({ name }) => !this.#created.has(name))
     if (missing.length === 0) return this.#look()
     if (this.#stopped) return
-    const topics = missing.map(({ name, partitions, replicationFactor, minInsyncReplicas }) => ({
+    const topics = missing.map(({ name, partitions, replicationFactor, minInsyncReplicas, configs = {} }) => ({
       name,
       numPartitions: partitions,
       replicationFactor,
       assignments: [],
-      configs: [{ name: 'min.insync.replicas', value: String(minInsyncReplicas) }, ...this.#configs]
+      configs: [
+        { name: 'min.insync.replicas', value: String(minInsyncReplicas) },
+        ...this.#configs,
+        ...Object.entries(configs).map(([key, value]) => ({ name: key, value }))
+      ]
     }))
     const options = { api: CreateTopicsApi, version: 7, message: { topics, timeoutMs: 1500 }, timeoutMs: 3000 }
     this.#asking++

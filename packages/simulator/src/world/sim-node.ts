@@ -52,6 +52,8 @@ export class SimNode implements ObservedNode {
   lostDir = false
   /** What the supervisor may do: not while the machine is without power. */
   supervised = true
+  /** The least and the most that its wall clock has been ahead, in the whole milliseconds in which it is read. */
+  readonly clockRange: { leastMs: number; mostMs: number }
 
   constructor(id: number, surroundings: NodeSurroundings, random: SeededRandom) {
     this.id = id
@@ -59,6 +61,8 @@ export class SimNode implements ObservedNode {
     this.#random = random
     const { time, diskTemper } = surroundings
     this.storage = new SimDisk({ time, random: random.fork(), temper: diskTemper })
+    const { wallOffsetMs } = surroundings.clockError(id)
+    this.clockRange = { leastMs: Math.floor(wallOffsetMs), mostMs: Math.ceil(wallOffsetMs) }
   }
 
   get up(): boolean {
@@ -139,6 +143,13 @@ export class SimNode implements ObservedNode {
 
   thaw(): void {
     if (this.#process?.frozen === true) this.#process.thaw()
+  }
+
+  /** The wall clock of a node that is up jumps, and is so far ahead from now on. */
+  setClock(aheadMs: number): void {
+    this.#process!.clockError.wallOffsetMs = aheadMs
+    this.clockRange.leastMs = Math.min(this.clockRange.leastMs, Math.floor(aheadMs))
+    this.clockRange.mostMs = Math.max(this.clockRange.mostMs, Math.ceil(aheadMs))
   }
 
   /** As SIGTERM; the process is gone when it has stopped in peace. */

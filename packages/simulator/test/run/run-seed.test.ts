@@ -14,6 +14,16 @@ describe('a run of one seed', () => {
   }, 60_000)
 })
 
+describe('a run with share groups', () => {
+  test('is clean, and its workers do all that they can', async () => {
+    const { failure, counts, faults } = await runSeed(53, { queues: true })
+    expect(failure).toBeUndefined()
+    expect(faults.get('strikeQueue')).toBeGreaterThan(0)
+    const names = ['jobsAccepted', 'jobsReleased', 'jobsRejected', 'deadLetters']
+    expect(names.filter((name) => !(counts.get(name)! > 0))).toEqual([])
+  }, 60_000)
+})
+
 describe('the draw', () => {
   test('has each kind of trouble in some seeds and leaves it out in most', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))

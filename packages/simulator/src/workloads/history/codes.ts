@@ -146,7 +146,14 @@ export const EXPECTED_CODES = {
     E.REQUEST_TIMED_OUT
   ]),
   OffsetFetchOfMember: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.STALE_MEMBER_EPOCH]),
-  OffsetFetch: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_TOPIC_ID, E.UNSTABLE_OFFSET_COMMIT])
+  OffsetFetch: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_TOPIC_ID, E.UNSTABLE_OFFSET_COMMIT]),
+  ShareGroupHeartbeat: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH]),
+  ShareSession: new Set<number>([E.NONE, E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH]),
+  ShareFetch: new Set<number>([E.NONE, ...LEADER]),
+  // COORDINATOR_NOT_AVAILABLE: they are not saved yet.
+  ShareAcknowledge: new Set<number>([E.NONE, ...LEADER, E.INVALID_RECORD_STATE, E.COORDINATOR_NOT_AVAILABLE]),
+  AlterShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR, E.NON_EMPTY_GROUP]),
+  DescribeShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR])
 } as const
 
 /** Throws a Violation of B24 when a well-behaved client must not get this code. `where` says who asked for what. */

@@ -1,4 +1,4 @@
-import type { Workload, WorkloadShape } from '../../types.ts'
+import type { Workload } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { Mover } from './mover.ts'
 
@@ -10,17 +10,13 @@ export interface MovesSettings {
   readonly disksAtRisk: boolean
 }
 
-/** Of the cluster itself. */
-const internalTopics = ['__consumer_offsets', '__transaction_state']
-
-/** Somebody who moves the partitions of all topics while others use them. */
+/** Somebody who moves the partitions of these topics while others use them. */
 export function createMovesWorkload(
   worldOf: WorldOf,
-  shape: WorkloadShape,
+  topics: readonly string[],
   { intervalMs, disksAtRisk }: MovesSettings
 ): Workload {
-  const names = [...shape.topics.map(({ name }) => name), ...internalTopics]
-  const mover = new Mover(worldOf('moves'), { topics: names, replicasMin: disksAtRisk ? 2 : 1, intervalMs })
+  const mover = new Mover(worldOf('moves'), { topics, replicasMin: disksAtRisk ? 2 : 1, intervalMs })
   return {
     name: 'moves',
     start: () => mover.start(),

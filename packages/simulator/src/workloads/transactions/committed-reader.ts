@@ -1,7 +1,8 @@
-import { batchesOf, ErrorCode, hasValidCrc, isTransactional } from '@gregor/protocol'
+import { ErrorCode, isTransactional } from '@gregor/protocol'
 import { type AbortedTransaction, FetchApi, type PartitionData } from '@gregor/protocol/messages/fetch'
 import type { ClientProcess } from '../client/client-process.ts'
 import { rackOf } from '../../types.ts'
+import { goodBeginning } from '../client/good-beginning.ts'
 import { ReadReplica } from '../client/read-replica.ts'
 import { checkCode } from '../history/codes.ts'
 import type { Send } from '../history/sends.ts'
@@ -138,13 +139,4 @@ function* decided(
     if (item.type === 'data') yield { ...item, isAborted: isTransactional(attributes) && aborted.has(producerId) }
     else if (!item.commits) aborted.delete(producerId)
   }
-}
-
-/** The batches before the first that does not match its checksum: a bit of the leader's disk was flipped. */
-function goodBeginning(records: Buffer | null): Buffer {
-  if (records === null) return Buffer.alloc(0)
-  for (const { position } of batchesOf(records)) {
-    if (!hasValidCrc(records, position)) return records.subarray(0, position)
-  }
-  return records
 }

@@ -1,0 +1,23 @@
+import type { FaultRates } from '../faults/rates.ts'
+import type { WorkloadDraw } from '../workloads/all-workloads.ts'
+import type { NetworkTemper } from '../world/network.ts'
+import type { DiskTemper } from '../world/sim-disk.ts'
+import type { ClockError } from '../world/sim-process.ts'
+
+/** Everything that is decided before a run begins. */
+export interface Draw extends WorkloadDraw {
+  readonly nodeCount: number
+  readonly network: NetworkTemper
+  readonly disk: DiskTemper
+  readonly faults: FaultRates
+  /** No trouble but slow processes. */
+  readonly calm: boolean
+  /** Simulated time in which clients work before the faults begin. */
+  readonly warmUpMs: number
+  /** Simulated time with faults. */
+  readonly safetyMs: number
+  readonly properties: readonly string[]
+  readonly clockErrors: readonly ClockError[]
+  /** `log.dirs` of every node. */
+  readonly logDirs: readonly string[]
+}

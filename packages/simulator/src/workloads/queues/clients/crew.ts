@@ -1,0 +1,63 @@
+import type { ClientWorld } from '../../../types.ts'
+import { QueueHistory } from '../history.ts'
+import type { GroupSettings, QueueSurroundings } from '../settings.ts'
+import { newWorkerCounts, Worker } from './worker.ts'
+
+export interface CrewOptions {
+  readonly group: GroupSettings
+  readonly partitions: number
+  /** Hosts by turns. */
+  readonly worlds: readonly ClientWorld[]
+  readonly onStep: QueueSurroundings['onStep']
+}
+
+const RESTART_MS_MAX = 500
+
+/** The workers of one share group: when the process of one ends, another takes its place. */
+export class Crew {
+  readonly group: GroupSettings
+  /** By partition. */
+  readonly histories: readonly QueueHistory[]
+  readonly counts = newWorkerCounts()
+  readonly #options: CrewOptions
+  readonly #workers = new Set<Worker>()
+  #wanted = { workers: 0, lively: false }
+  #started = 0
+
+  constructor(options: CrewOptions) {
+    this.#options = options
+    this.group = options.group
+    this.histories = Array.from({ length: options.partitions }, (_, index) => new QueueHistory(options.group, index))
+  }
+
+  get size(): number {
+    return this.#workers.size
+  }
+
+  start(wanted: { readonly workers: number; readonly lively: boolean }): void {
+    this.#wanted = wanted
+    this.#fill()
+  }
+
+  /** Those that are killed stay in the group until their sessions run out. */
+  stop(how: 'kill' | 'leave'): void {
+    this.#wanted = { ...this.#wanted, workers: 0 }
+    for (const worker of this.#workers) worker[how]()
+  }
+
+  #fill(): void {
+    const { group, worlds, onStep } = this.#options
+    const { histories, counts } = this
+    while (this.size < this.#wanted.workers) {
+      const world = worlds[this.#started % worlds.length]!
+      const name = `${group.groupId}-worker-${this.#started++}`
+      const onOver = (): void => {
+        this.#workers.delete(worker)
+        if (this.#wanted.workers > 0) world.scheduler.after(1 + world.random.int(RESTART_MS_MAX), () => this.#fill())
+      }
+      const worker = new Worker(world, { name, group, histories, onStep, counts, lively: this.#wanted.lively, onOver })
+      this.#workers.add(worker)
+      worker.start()
+    }
+  }
+}

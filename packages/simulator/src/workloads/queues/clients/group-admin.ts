@@ -1,0 +1,81 @@
+import { ConfigResourceType } from '@gregor/config'
+import { ErrorCode } from '@gregor/protocol'
+import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
+import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
+import {
+  DescribeShareGroupOffsetsApi,
+  type DescribeShareGroupOffsetsResponsePartition
+} from '@gregor/protocol/messages/describe-share-group-offsets'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import { type ClientProcess, CoordinatorKind } from '../../client/client-process.ts'
+import { CoordinatorLink } from '../../client/coordinator-link.ts'
+import { checkCode } from '../../history/codes.ts'
+import { groupConfigs, type GroupSettings, type QueueSurroundings, queueTopics } from '../settings.ts'
+
+const SET = 0
+
+/** What an operator asks of one share group. */
+export class GroupAdmin {
+  readonly #process: ClientProcess
+  readonly #group: GroupSettings
+  readonly #coordinator: CoordinatorLink
+
+  constructor(process: ClientProcess, group: GroupSettings) {
+    this.#process = process
+    this.#group = group
+    this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
+  }
+
+  /** Sets the configs of the group, and waits until every broker has them: the first member fixes where it begins. */
+  async configure(): Promise<void> {
+    const process = this.#process
+    const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }
+    const configs = Object.entries(groupConfigs(this.#group)).map(([name, value]) => {
+      return { name, configOperation: SET, value }
+    })
+    const message = { resources: [{ ...resource, configs }], validateOnly: false }
+    for (;;) {
+      const response = await process.ask(process.client.anyBroker(), { api: IncrementalAlterConfigsApi, message })
+      const answer = response?.responses[0]
+      if (answer !== undefined) checkCode('IncrementalAlterConfigs', answer.errorCode, `${answer.errorMessage}`)
+      if (answer?.errorCode === ErrorCode.NONE) break
+      await process.pause()
+    }
+    const question = { api: DescribeConfigsApi, message: { resources: [{ ...resource, configurationKeys: null }] } }
+    for (const nodeId of process.world.brokerIds) {
+      for (;;) {
+        const told = (await process.ask(nodeId, question))?.results[0]?.configs ?? []
+        if (configs.every(({ name, value }) => told.some((one) => one.name === name && one.value === value))) break
+        await process.pause()
+      }
+    }
+  }
+
+  /** Asks until the group is empty and has these start offsets, by partition. Tells whether every request was answered. */
+  async reset(startOffsets: readonly number[], onStep: QueueSurroundings['onStep']): Promise<boolean> {
+    const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
+    const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }
+    for (let allAnswered = true, failures = 0; ; failures++) {
+      onStep('reset', await this.#coordinator.node())
+      const response = await this.#coordinator.ask({ api: AlterShareGroupOffsetsApi, message })
+      const answers = response === undefined ? [] : [response, ...response.responses.flatMap((one) => one.partitions)]
+      for (const { errorCode } of answers) checkCode('AlterShareGroupOffsets', errorCode, this.#group.groupId)
+      if (response === undefined) allAnswered = false
+      else if (answers.every(({ errorCode }) => errorCode === ErrorCode.NONE)) return allAnswered
+      this.#coordinator.isLost(response?.errorCode)
+      await this.#process.pause(failures)
+    }
+  }
+
+  /** Asks once. Partitions that nobody could tell of are missing. */
+  async offsets(partitions: readonly number[]): Promise<DescribeShareGroupOffsetsResponsePartition[]> {
+    const { groupId } = this.#group
+    const message = { groups: [{ groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }] }
+    const group = (await this.#coordinator.ask({ api: DescribeShareGroupOffsetsApi, message }))?.groups[0]
+    this.#coordinator.isLost(group?.errorCode)
+    if (group === undefined) return []
+    const answers = group.topics[0]?.partitions ?? []
+    for (const { errorCode } of [group, ...answers]) checkCode('DescribeShareGroupOffsets', errorCode, groupId)
+    return answers.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+  }
+}

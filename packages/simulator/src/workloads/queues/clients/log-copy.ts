@@ -1,0 +1,97 @@
+import {
+  batchesOf,
+  controlRecordTypeOf,
+  ControlRecordType,
+  ErrorCode,
+  isControl,
+  isTransactional,
+  recordsOf
+} from '@gregor/protocol'
+import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
+import { FetchApi } from '@gregor/protocol/messages/fetch'
+import type { ClientProcess } from '../../client/client-process.ts'
+import { goodBeginning } from '../../client/good-beginning.ts'
+import { checkCode } from '../../history/codes.ts'
+import type { LogRecord } from '../history.ts'
+import { DECOMPRESSED_BYTES_MAX } from './share-session.ts'
+
+/** All that one partition has ever held, as a plain consumer reads it. */
+export class LogCopy {
+  /** By offset, without the markers of transactions. */
+  readonly records = new Map<number, LogRecord>()
+  endOffset = 0
+  readonly #process: ClientProcess
+  readonly #topic: string
+  readonly #partition: number
+  /** The records of open transactions, by producer id. */
+  readonly #open = new Map<number, LogRecord[]>()
+
+  constructor(process: ClientProcess, topic: string, partition: number) {
+    this.#process = process
+    this.#topic = topic
+    this.#partition = partition
+  }
+
+  /** Reads up to the high watermark, however long it takes. */
+  async catchUp(): Promise<void> {
+    for (;;) {
+      const before = this.endOffset
+      const highWatermark = await this.#fetch()
+      if (this.endOffset >= highWatermark) return
+      if (this.endOffset === before) await this.#process.backOff()
+    }
+  }
+
+  /** Asks once for the deletion of all that the copy has, up to the last few records. */
+  async deleteAllBut(kept: number): Promise<void> {
+    const process = this.#process
+    const offset = this.endOffset - kept
+    const leaderId = this.#leaderId
+    if (offset <= 0 || leaderId < 0) return
+    const nowMs = process.world.clock.wallMs()
+    for (const record of this.records.values()) {
+      if (record.offset < offset) record.deletedSinceMs = Math.min(record.deletedSinceMs, nowMs)
+    }
+    const topics = [{ name: this.#topic, partitions: [{ partitionIndex: this.#partition, offset }] }]
+    const response = await process.ask(leaderId, { api: DeleteRecordsApi, message: { topics, timeoutMs: 1500 } })
+    const answer = response?.topics[0]?.partitions[0]
+    if (answer !== undefined) checkCode('DeleteRecords', answer.errorCode, process.name)
+  }
+
+  /** Resolves with the high watermark; Infinity = nobody has told it. */
+  async #fetch(): Promise<number> {
+    const process = this.#process
+    const leaderId = this.#leaderId
+    if (leaderId < 0) return Infinity
+    const partitions = [{ partition: this.#partition, fetchOffset: this.endOffset, partitionMaxBytes: 1 << 20 }]
+    const topics = [{ topic: this.#topic, topicId: process.client.view.topicId(this.#topic), partitions }]
+    const message = { maxWaitMs: 0, minBytes: 0, sessionId: 0, sessionEpoch: -1, topics }
+    const response = await process.ask(leaderId, { api: FetchApi, version: 13, message })
+    const data = response?.responses[0]?.partitions[0]
+    if (data !== undefined) checkCode('Fetch', data.errorCode, process.name)
+    if (data?.errorCode !== ErrorCode.NONE) return Infinity
+    this.#take(goodBeginning(data.records))
+    return data.highWatermark
+  }
+
+  #take(batches: Buffer): void {
+    for (const { position: at, lastOffset, attributes, producerId } of batchesOf(batches)) {
+      if (lastOffset < this.endOffset) continue
+      this.endOffset = lastOffset + 1
+      const read = recordsOf(batches, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })
+      const records = Array.from(read, (record) => ({ ...record, aborted: false, deletedSinceMs: Infinity }))
+      const open = this.#open.get(producerId) ?? []
+      if (isControl(attributes)) {
+        for (const record of open) record.aborted = controlRecordTypeOf(records[0]!.key) === ControlRecordType.ABORT
+        this.#open.delete(producerId)
+        continue
+      }
+      if (isTransactional(attributes)) this.#open.set(producerId, [...open, ...records])
+      for (const record of records) this.records.set(record.offset, record)
+    }
+  }
+
+  get #leaderId(): number {
+    return this.#process.client.view.leadership(this.#topic, this.#partition)?.leaderId ?? -1
+  }
+}

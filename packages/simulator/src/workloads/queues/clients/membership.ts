@@ -1,0 +1,68 @@
+import { ErrorCode } from '@gregor/protocol'
+import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
+import { Violation } from '../../../types.ts'
+import { type ClientProcess, CoordinatorKind } from '../../client/client-process.ts'
+import { CoordinatorLink } from '../../client/coordinator-link.ts'
+import { checkCode } from '../../history/codes.ts'
+import { type QueueSurroundings, queueTopics } from '../settings.ts'
+
+const JOINING = 0
+const LEAVING = -1
+
+/** A worker's place in its share group. */
+export class Membership {
+  readonly groupId: string
+  readonly memberId: string
+  /** Partitions of the jobs. */
+  assigned: readonly number[] = []
+  readonly #process: ClientProcess
+  readonly #coordinator: CoordinatorLink
+  readonly #onStep: QueueSurroundings['onStep']
+  #epoch = JOINING
+  #hasFailed = false
+
+  constructor(process: ClientProcess, groupId: string, onStep: QueueSurroundings['onStep']) {
+    this.#process = process
+    this.#onStep = onStep
+    this.groupId = groupId
+    this.memberId = Buffer.from(process.world.random.bytes(16)).toString('base64url')
+    this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: groupId })
+  }
+
+  /** Sends one heartbeat. Resolves with the time until the next one; undefined = it failed. */
+  async heartbeat(): Promise<number | undefined> {
+    if (this.#epoch === JOINING) this.#onStep('join', await this.#coordinator.node())
+    const response = await this.#send(this.#epoch)
+    if (response?.errorCode !== ErrorCode.NONE) return this.#failed(response?.errorCode)
+    const { memberEpoch, assignment, heartbeatIntervalMs } = response
+    if (memberEpoch < this.#epoch) {
+      throw new Violation('C1', `${this.#process.name} gets epoch ${memberEpoch} after ${this.#epoch}`)
+    }
+    this.#epoch = memberEpoch
+    if (assignment !== null) this.assigned = assignment.topicPartitions.flatMap(({ partitions }) => partitions)
+    return heartbeatIntervalMs
+  }
+
+  /** Tries once: otherwise the session runs out. */
+  async leave(): Promise<void> {
+    this.assigned = []
+    await this.#send(LEAVING)
+  }
+
+  async #send(memberEpoch: number) {
+    const { groupId, memberId } = this
+    // As the Java client: all fields when it joins, and after a failure.
+    const subscribedTopicNames = memberEpoch === JOINING || this.#hasFailed ? [queueTopics.jobs] : null
+    const message = { groupId, memberId, memberEpoch, subscribedTopicNames }
+    const response = await this.#coordinator.ask({ api: ShareGroupHeartbeatApi, message })
+    if (response !== undefined) checkCode('ShareGroupHeartbeat', response.errorCode, this.#process.name)
+    this.#hasFailed = response?.errorCode !== ErrorCode.NONE
+    return response
+  }
+
+  #failed(errorCode: number | undefined): undefined {
+    if (this.#coordinator.isLost(errorCode)) return
+    this.#epoch = JOINING
+    this.assigned = []
+  }
+}

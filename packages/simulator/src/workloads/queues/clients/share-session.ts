@@ -1,0 +1,206 @@
+import { batchesOf, ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
+import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge'
+import { type PartitionData, ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
+import { Violation } from '../../../types.ts'
+import type { ClientProcess } from '../../client/client-process.ts'
+import { goodBeginning } from '../../client/good-beginning.ts'
+import { checkCode } from '../../history/codes.ts'
+import type { AnsweredFetch, QueueHistory } from '../history.ts'
+import { type QueueSurroundings, queueTopics } from '../settings.ts'
+import { type Decision, type Held, SentAcknowledgements } from './acknowledgements.ts'
+import type { Membership } from './membership.ts'
+
+/** How a worker fetches. */
+export interface FetchHabits {
+  /** Of ShareFetch and ShareAcknowledge. */
+  readonly version: number
+  /** The acquire mode `record_limit` of version 2 (KIP-1206). */
+  readonly exact: boolean
+  readonly maxRecords: number
+  readonly maxBytes: number
+  readonly maxWaitMs: number
+}
+
+export interface SessionOptions {
+  readonly nodeId: number
+  readonly member: Pick<Membership, 'groupId' | 'memberId'>
+  readonly habits: FetchHabits
+  /** By partition. */
+  readonly histories: readonly QueueHistory[]
+  readonly onStep: QueueSurroundings['onStep']
+}
+
+const CLOSING = -1
+/** A ShareFetch that renews locks asks for nothing (KIP-1222). */
+const NO_RECORDS = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 }
+export const DECOMPRESSED_BYTES_MAX = 1 << 20
+
+/** A worker's share session at one broker, one request at a time. It writes all that it sends and gets into the history. */
+export class ShareSession {
+  aliveUntilMs = 0
+  /** The broker does not have it any more, or nobody knows. */
+  isBroken = false
+  /** Some partition of the last fetch had an error. */
+  hasErrors = false
+  readonly #process: ClientProcess
+  readonly #options: SessionOptions
+  #epoch = 0
+  #partitions: readonly number[] = []
+
+  constructor(process: ClientProcess, options: SessionOptions) {
+    this.#process = process
+    this.#options = options
+  }
+
+  /** Fetches from these partitions. The acknowledgements travel with it, and if one renews a lock nothing is fetched. */
+  async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
+    const { nodeId, habits, histories, onStep } = this.#options
+    const askedMs = this.#nowMs
+    const sent = this.#send(decisions)
+    const isRenewAck = renews(decisions)
+    const message = { ...this.#fetchMessage(wanted, sent), isRenewAck, ...(isRenewAck && NO_RECORDS) }
+    const fetched = isRenewAck ? [] : this.#partitions.map((partition) => histories[partition]!)
+    for (const history of fetched) history.unansweredFetches++
+    this.hasErrors = false
+    onStep('fetch', nodeId)
+    const response = await this.#process.ask(nodeId, { api: ShareFetchApi, version: habits.version, message })
+    if (response !== undefined) for (const history of fetched) history.unansweredFetches--
+    if (!this.#isAnswered(response, askedMs)) return []
+    const fetch = { worker: this.#process.name, nodeId, askedMs, answeredMs: this.#nowMs, session: this }
+    const held = response.responses.flatMap(({ partitions }) =>
+      partitions.flatMap((data) => {
+        this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
+        return this.#takeRecords(data, fetch)
+      })
+    )
+    if (habits.exact && held.length > message.maxRecords) {
+      throw new Violation('Q8', `${fetch.worker} asks for ${message.maxRecords} records and gets ${held.length}`)
+    }
+    if (held.length > 0) onStep('delivered', nodeId)
+    return held
+  }
+
+  acknowledge(decisions: readonly Decision[]): Promise<void> {
+    return this.#acknowledge(decisions, this.#epoch++)
+  }
+
+  /** What is not acknowledged with it is released. */
+  async close(decisions: readonly Decision[]): Promise<void> {
+    if (this.#epoch > 0) await this.#acknowledge(decisions, CLOSING)
+  }
+
+  async #acknowledge(decisions: readonly Decision[], shareSessionEpoch: number): Promise<void> {
+    const { nodeId, habits } = this.#options
+    const askedMs = this.#nowMs
+    const sent = this.#send(decisions)
+    const topics = this.#topicsOf(sent.partitions, sent)
+    const message = { ...this.#identity, shareSessionEpoch, isRenewAck: renews(decisions), topics }
+    const response = await this.#process.ask(nodeId, { api: ShareAcknowledgeApi, version: habits.version, message })
+    if (!this.#isAnswered(response, askedMs)) return
+    for (const { partitions } of response.responses) for (const data of partitions) this.#takeOutcome(sent, data)
+  }
+
+  #send(decisions: readonly Decision[]): SentAcknowledgements {
+    const { nodeId, onStep } = this.#options
+    if (decisions.length > 0) onStep('acknowledge', nodeId)
+    if (decisions.some(({ verdict }) => verdict === 'reject')) onStep('reject', nodeId)
+    return new SentAcknowledgements(decisions, this.#nowMs)
+  }
+
+  /** Names only the partitions that are new, go, or have acknowledgements. */
+  #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
+    const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.habits
+    const before = this.#partitions
+    this.#partitions = [...new Set([...wanted, ...sent.partitions])]
+    const named = this.#partitions.filter((one) => !before.includes(one) || sent.partitions.includes(one))
+    const partitions = before.filter((one) => !this.#partitions.includes(one))
+    return {
+      ...this.#identity,
+      shareSessionEpoch: this.#epoch++,
+      maxWaitMs,
+      minBytes: 1,
+      maxBytes,
+      maxRecords,
+      batchSize: maxRecords,
+      shareAcquireMode: exact ? 1 : 0,
+      topics: this.#topicsOf(named, sent),
+      forgottenTopicsData: partitions.length === 0 ? [] : [{ topicId: this.#topicId, partitions }]
+    }
+  }
+
+  #topicsOf(indexes: readonly number[], sent: SentAcknowledgements) {
+    const partitions = indexes.map((index) => ({
+      partitionIndex: index,
+      acknowledgementBatches: sent.batchesOf(index)
+    }))
+    return partitions.length === 0 ? [] : [{ topicId: this.#topicId, partitions }]
+  }
+
+  #isAnswered<Response extends { readonly errorCode: number }>(
+    response: Response | undefined,
+    askedMs: number
+  ): response is Response {
+    if (response !== undefined) checkCode('ShareSession', response.errorCode, this.#process.name)
+    if (response?.errorCode === ErrorCode.NONE) this.aliveUntilMs = askedMs
+    else this.isBroken = true
+    return !this.isBroken
+  }
+
+  #takeOutcome(sent: SentAcknowledgements, data: Pick<PartitionData, 'partitionIndex' | 'errorCode'>): void {
+    const { partitionIndex, errorCode } = data
+    const { nodeId, onStep } = this.#options
+    checkCode('ShareAcknowledge', errorCode, `${this.#process.name}, partition ${partitionIndex}`)
+    if (sent.answer(partitionIndex, errorCode, this.#nowMs)) onStep('confirmed', nodeId)
+  }
+
+  #takeRecords(data: PartitionData, fetch: AnsweredFetch): Held[] {
+    const { partitionIndex: partition, errorCode, currentLeader, acquiredRecords } = data
+    checkCode('ShareFetch', errorCode, `${fetch.worker}, partition ${partition}`)
+    if (errorCode !== ErrorCode.NONE) {
+      if (currentLeader.leaderId > 0) this.#process.client.view.hint(queueTopics.jobs, partition, currentLeader)
+      this.hasErrors = true
+    }
+    const history = this.#options.histories[partition]!
+    const { records, isWhole } = recordsIn(data.records)
+    const held: Held[] = []
+    for (const { firstOffset, lastOffset, deliveryCount: count } of acquiredRecords) {
+      for (let offset = firstOffset; offset <= lastOffset; offset++) {
+        const record = records.get(offset)
+        if (record === undefined && isWhole) {
+          throw history.violation('Q8', `${fetch.worker} gets the lock of offset ${offset} without a record`)
+        }
+        const delivery = { offset, count, leaderEpoch: currentLeader.leaderEpoch, fetch, record, acknowledgements: [] }
+        history.round.deliveries.push(delivery)
+        held.push({ partition, delivery })
+      }
+    }
+    return held
+  }
+
+  get #identity(): SessionOptions['member'] {
+    const { groupId, memberId } = this.#options.member
+    return { groupId, memberId }
+  }
+
+  get #topicId(): string {
+    return this.#process.client.view.topicId(queueTopics.jobs)
+  }
+
+  get #nowMs(): number {
+    return this.#process.world.clock.wallMs()
+  }
+}
+
+const renews = (decisions: readonly Decision[]): boolean => decisions.some(({ verdict }) => verdict === 'renew')
+
+/** By offset. */
+function recordsIn(batches: Buffer): { readonly records: Map<number, KafkaRecord>; readonly isWhole: boolean } {
+  const good = goodBeginning(batches)
+  const records = new Map<number, KafkaRecord>()
+  for (const { position: at } of batchesOf(good)) {
+    for (const record of recordsOf(good, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })) {
+      records.set(record.offset, record)
+    }
+  }
+  return { records, isWhole: good.length === batches.length }
+}

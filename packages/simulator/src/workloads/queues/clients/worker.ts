@@ -1,0 +1,186 @@
+import type { Random } from '@gregor/base'
+import type { ClientWorld } from '../../../types.ts'
+import { ClientProcess } from '../../client/client-process.ts'
+import type { Delivery, QueueHistory, Verdict } from '../history.ts'
+import { type GroupSettings, type QueueSurroundings, queueTopics } from '../settings.ts'
+import type { Decision, Held } from './acknowledgements.ts'
+import { Membership } from './membership.ts'
+import { type FetchHabits, ShareSession } from './share-session.ts'
+
+export interface WorkerOptions {
+  readonly name: string
+  readonly group: GroupSettings
+  /** By partition. */
+  readonly histories: readonly QueueHistory[]
+  readonly onStep: QueueSurroundings['onStep']
+  /** Has mishaps, releases and rejects; otherwise it accepts everything at once. */
+  readonly lively: boolean
+  readonly counts: WorkerCounts
+  /** Its process has ended, in whatever way. */
+  readonly onOver: () => void
+}
+
+export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, workerLeaves: 0 })
+export type WorkerCounts = ReturnType<typeof newWorkerCounts>
+
+/** Of 100 answers with records. */
+const MISHAPS = { dies: 2, hangsUp: 2, leaves: 2, neverAcknowledges: 3, dawdles: 2, renews: 4, keepsSome: 10 } as const
+/** Of 100 requests: the connection is cut while it is under way. */
+const CUTS_OF_100 = 1
+const CUT_MS_MAX = 20
+const WORK_MS_MAX = 60
+
+/** One process of a share group, with a session at each broker that leads some of its partitions. */
+export class Worker {
+  readonly #process: ClientProcess
+  readonly #options: WorkerOptions
+  readonly #random: Random
+  readonly #membership: Membership
+  readonly #habits: FetchHabits
+  /** Brokers at which it has a session. */
+  readonly #serving = new Set<number>()
+  #leaving = false
+
+  constructor(world: ClientWorld, options: WorkerOptions) {
+    this.#process = new ClientProcess(world, { name: options.name, topics: [queueTopics.jobs] })
+    this.#options = options
+    this.#random = world.random
+    this.#membership = new Membership(this.#process, options.group.groupId, options.onStep)
+    this.#habits = drawHabits(world.random, options.lively)
+  }
+
+  start(): void {
+    this.#process.live(() => this.#live())
+  }
+
+  kill(): void {
+    if (!this.#process.alive) return
+    this.#process.die()
+    this.#options.onOver()
+  }
+
+  /** Closes its sessions, leaves the group, and ends. */
+  leave(): void {
+    this.#leaving = true
+  }
+
+  async #live(): Promise<void> {
+    const process = this.#process
+    await process.learnTopics()
+    while (!this.#leaving) {
+      const intervalMs = await this.#membership.heartbeat()
+      const leaders = this.#membership.assigned.map((partition) => this.#leaderOf(partition))
+      for (const nodeId of leaders) {
+        if (nodeId >= 0 && !this.#serving.has(nodeId)) process.live(() => this.#serve(nodeId))
+      }
+      if (intervalMs === undefined || leaders.includes(-1)) await process.backOff()
+      else await process.sleep(intervalMs)
+    }
+    while (this.#serving.size > 0) await process.pause()
+    await this.#membership.leave()
+    this.#options.counts.workerLeaves++
+    this.kill()
+  }
+
+  /** The life of one session. */
+  async #serve(nodeId: number): Promise<void> {
+    const { histories, onStep } = this.#options
+    const options = { nodeId, member: this.#membership, habits: this.#habits, histories, onStep }
+    const session = new ShareSession(this.#process, options)
+    const held = new Map<string, Held>()
+    let decisions: Decision[] = []
+    this.#serving.add(nodeId)
+    for (let wanted; !session.isBroken && (wanted = this.#partitionsAt(nodeId)).length > 0;) {
+      this.#maybeCut()
+      const got = await session.fetch(wanted, decisions.splice(0))
+      // A record that comes again replaces its earlier delivery, whose lock has run out.
+      for (const one of got) held.set(`${one.partition} ${one.delivery.offset}`, one)
+      if (held.size > 0 && !session.isBroken) decisions = await this.#work(session, held)
+      if (decisions.length > 0 && !session.isBroken && this.#random.int(2) === 0) {
+        this.#maybeCut()
+        await session.acknowledge(decisions.splice(0))
+      }
+      if (session.hasErrors) await this.#process.backOff()
+    }
+    await (session.isBroken ? this.#process.backOff() : session.close(decisions))
+    this.#serving.delete(nodeId)
+  }
+
+  /** Works on what it holds, and takes out of `held` what it has decided or forgotten. */
+  async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
+    const { lively, group, counts } = this.#options
+    const mishap = lively ? this.#drawMishap() : undefined
+    if (lively) await this.#process.sleep(1 + this.#random.int(WORK_MS_MAX))
+    if (mishap === 'dies') {
+      counts.workerDeaths++
+      this.kill()
+      // A dead process never wakes.
+      await this.#process.sleep(1)
+    }
+    if (mishap === 'hangsUp') this.#hangUp()
+    if (mishap === 'leaves') this.leave()
+    if (mishap === 'neverAcknowledges') held.clear()
+    if (mishap === 'dawdles') await this.#process.sleep(group.lockMs * 1.2)
+    if (mishap === 'renews' && this.#habits.version >= 2) await this.#workLong(session, [...held.values()])
+    const decisions: Decision[] = []
+    for (const [name, one] of held) {
+      if (mishap === 'keepsSome' && this.#random.int(2) === 0) continue
+      held.delete(name)
+      decisions.push({ ...one, verdict: this.#decide(one.delivery) })
+    }
+    return decisions
+  }
+
+  /** For longer than a lock lasts. */
+  async #workLong(session: ShareSession, held: readonly Held[]): Promise<void> {
+    const { lockMs } = this.#options.group
+    const renewals = held.map((one): Decision => ({ ...one, verdict: 'renew' }))
+    await this.#process.sleep(lockMs * 0.6)
+    await (this.#random.int(2) === 0 ? session.acknowledge(renewals) : session.fetch([], renewals))
+    if (!session.isBroken) await this.#process.sleep(lockMs * 0.6)
+  }
+
+  #decide({ offset, record }: Delivery): Verdict {
+    if (record === undefined) return 'release'
+    if (!this.#options.lively) return 'accept'
+    // Poison: no worker can do these.
+    if (offset % 13 === 5) return 'release'
+    const fate = this.#random.int(100)
+    return fate < 8 ? 'reject' : fate < 22 ? 'release' : 'accept'
+  }
+
+  #drawMishap(): keyof typeof MISHAPS | undefined {
+    let left = this.#random.int(100)
+    return (Object.keys(MISHAPS) as (keyof typeof MISHAPS)[]).find((mishap) => (left -= MISHAPS[mishap]) < 0)
+  }
+
+  #maybeCut(): void {
+    if (!this.#options.lively || this.#random.int(100) >= CUTS_OF_100) return
+    this.#process.world.scheduler.after(1 + this.#random.int(CUT_MS_MAX), () => this.#hangUp())
+  }
+
+  #hangUp(): void {
+    this.#options.counts.workerHangUps++
+    this.#process.client.close()
+  }
+
+  #partitionsAt(nodeId: number): number[] {
+    return this.#leaving ? [] : this.#membership.assigned.filter((partition) => this.#leaderOf(partition) === nodeId)
+  }
+
+  #leaderOf(partition: number): number {
+    return this.#process.client.view.leadership(queueTopics.jobs, partition)?.leaderId ?? -1
+  }
+}
+
+function drawHabits(random: Random, lively: boolean): FetchHabits {
+  if (!lively) return { version: 2, exact: false, maxRecords: 500, maxBytes: 1 << 20, maxWaitMs: 500 }
+  const version = random.int(3) === 0 ? 1 : 2
+  return {
+    version,
+    exact: version >= 2 && random.int(2) === 0,
+    maxRecords: [1, 3, 10, 500][random.int(4)]!,
+    maxBytes: random.int(4) === 0 ? 200 : 1 << 20,
+    maxWaitMs: 100 + random.int(400)
+  }
+}

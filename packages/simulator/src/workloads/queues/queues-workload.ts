@@ -1,0 +1,193 @@
+import { type ClientWorld, Violation, type Workload } from '../../types.ts'
+import { ClientProcess } from '../client/client-process.ts'
+import type { WorldOf } from '../world-of.ts'
+import { Crew } from './clients/crew.ts'
+import { GroupAdmin } from './clients/group-admin.ts'
+import { JobProducers } from './clients/job-producers.ts'
+import { LogCopy } from './clients/log-copy.ts'
+import { confirmed, type Verdict } from './history.ts'
+import { judgeQueue } from './rules/judge.ts'
+import { type QueueSettings, type QueueSurroundings, queueTopics } from './settings.ts'
+
+const WORKER_HOSTS = 2
+const DELETION_MS_MAX = 4000
+const KEPT_RECORDS_MAX = 40
+const LOOK_MS = 300
+/** How long the offsets of groups with work left may stand still after the repair (Q10). */
+const PATIENCE_MS = 30_000
+
+/** Share groups whose workers take jobs from one topic, and fail in every way that workers do. */
+export function createQueuesWorkload(
+  worldOf: WorldOf,
+  settings: QueueSettings,
+  surroundings: QueueSurroundings
+): Required<Workload> {
+  return new QueuesWorkload(worldOf, settings, surroundings)
+}
+
+class QueuesWorkload implements Workload {
+  readonly name = 'queues'
+  readonly #world: ClientWorld
+  readonly #settings: QueueSettings
+  readonly #surroundings: QueueSurroundings
+  readonly #operator: ClientProcess
+  readonly #producers: JobProducers
+  readonly #groups: readonly { readonly crew: Crew; readonly admin: GroupAdmin }[]
+  readonly #jobs: readonly LogCopy[]
+  readonly #deadLetters: readonly LogCopy[]
+  #running = false
+  /** Resets and deletions that are under way. */
+  #operations = 0
+
+  constructor(worldOf: WorldOf, settings: QueueSettings, surroundings: QueueSurroundings) {
+    const { partitions, deadLetterPartitions } = settings
+    this.#world = worldOf('jobs')
+    this.#settings = settings
+    this.#surroundings = surroundings
+    this.#operator = new ClientProcess(this.#world, { name: 'queues-operator', topics: Object.values(queueTopics) })
+    this.#producers = new JobProducers(this.#world, settings)
+    const worlds = Array.from({ length: WORKER_HOSTS }, (_, index) => worldOf(`workers-${index}`))
+    this.#groups = settings.groups.map((group) => ({
+      crew: new Crew({ group, partitions, worlds, onStep: surroundings.onStep }),
+      admin: new GroupAdmin(this.#operator, group)
+    }))
+    const copiesOf = (topic: string, length: number): LogCopy[] =>
+      Array.from({ length }, (_, index) => new LogCopy(this.#operator, topic, index))
+    this.#jobs = copiesOf(queueTopics.jobs, partitions)
+    this.#deadLetters = copiesOf(queueTopics.deadLetters, deadLetterPartitions)
+  }
+
+  get idle(): boolean {
+    return !this.#running && this.#operations === 0 && this.#producers.idle
+  }
+
+  async prepare(): Promise<void> {
+    await this.#operator.learnTopics()
+    for (const { admin } of this.#groups) await admin.configure()
+  }
+
+  start(): void {
+    this.#running = true
+    this.#producers.start()
+    for (const { crew, admin } of this.#groups) {
+      crew.start({ workers: this.#settings.workersPerGroup, lively: true })
+      const { resetAfterMs } = crew.group
+      if (resetAfterMs !== undefined) this.#operate(resetAfterMs, () => this.#reset(crew, admin))
+    }
+    if (this.#settings.deletions) this.#deleteLater()
+  }
+
+  stop(): void {
+    this.#running = false
+    this.#producers.stop()
+    for (const { crew } of this.#groups) crew.stop('kill')
+  }
+
+  counts(): Readonly<Record<string, number>> {
+    const histories = this.#groups.flatMap(({ crew }) => crew.histories)
+    const deliveries = histories.flatMap(({ rounds }) => rounds.flatMap((round) => round.deliveries))
+    const having = (verdict: Verdict): number => deliveries.filter((one) => confirmed(one, verdict)).length
+    const sizeOf = (copies: readonly LogCopy[]): number => copies.reduce((sum, { records }) => sum + records.size, 0)
+    const counts: Record<string, number> = {
+      jobs: sizeOf(this.#jobs),
+      jobsDelivered: deliveries.length,
+      jobsAccepted: having('accept'),
+      jobsReleased: having('release'),
+      jobsRejected: having('reject'),
+      jobsRenewed: having('renew'),
+      deadLetters: sizeOf(this.#deadLetters),
+      queueResets: histories.filter(({ rounds }) => rounds.length > 1).length
+    }
+    for (const { crew } of this.#groups) {
+      for (const [name, count] of Object.entries(crew.counts)) counts[name] = (counts[name] ?? 0) + count
+    }
+    return counts
+  }
+
+  async check(): Promise<void> {
+    for (const { crew } of this.#groups) crew.start({ workers: 1, lively: false })
+    try {
+      await this.#waitUntilDone()
+      for (const copy of this.#deadLetters) await copy.catchUp()
+    } finally {
+      for (const { crew } of this.#groups) crew.stop('kill')
+      this.#operator.die()
+    }
+    this.#judge()
+  }
+
+  /** Unless the work has ended by then. */
+  #operate(delayMs: number, operation: () => Promise<void>): void {
+    this.#world.scheduler.after(delayMs, () => {
+      if (!this.#running) return
+      this.#operations++
+      this.#operator.live(async () => {
+        await operation()
+        this.#operations--
+      })
+    })
+  }
+
+  /** Stops the workers, and lets the group begin anywhere in the log. Leaders may still be saving what the workers did. */
+  async #reset(crew: Crew, admin: GroupAdmin): Promise<void> {
+    const { random } = this.#world
+    for (const copy of this.#jobs) await copy.catchUp()
+    crew.stop(random.int(4) === 0 ? 'kill' : 'leave')
+    while (crew.size > 0) await this.#operator.pause()
+    const startOffsets = this.#jobs.map(({ endOffset }) => random.int(endOffset + 1))
+    const allAnswered = await admin.reset(startOffsets, this.#surroundings.onStep)
+    for (const { rounds, partition } of crew.histories) {
+      rounds.push({ resetTo: startOffsets[partition], mayRestart: !allAnswered, deliveries: [] })
+    }
+    if (this.#running) crew.start({ workers: this.#settings.workersPerGroup, lively: true })
+  }
+
+  #deleteLater(): void {
+    const { random } = this.#world
+    this.#operate(1 + random.int(DELETION_MS_MAX), async () => {
+      const copy = this.#jobs[random.int(this.#jobs.length)]!
+      await copy.catchUp()
+      await copy.deleteAllBut(random.int(KEPT_RECORDS_MAX))
+      this.#deleteLater()
+    })
+  }
+
+  /** Q10: with workers that accept everything, each group comes to the end of each partition, and has no lag. */
+  async #waitUntilDone(): Promise<void> {
+    const operator = this.#operator
+    let last = { left: '', sinceMs: operator.nowMs }
+    for (;;) {
+      await operator.sleep(LOOK_MS)
+      for (const copy of this.#jobs) await copy.catchUp()
+      const left = (await this.#whatIsLeft()).join('; ')
+      if (left === '') return
+      if (left !== last.left) last = { left, sinceMs: operator.nowMs }
+      if (operator.nowMs - last.sinceMs > PATIENCE_MS) {
+        throw new Violation('Q10', `nothing moves for ${PATIENCE_MS / 1000} s: ${left}`)
+      }
+    }
+  }
+
+  async #whatIsLeft(): Promise<string[]> {
+    const left: string[] = []
+    for (const { crew, admin } of this.#groups) {
+      const answers = await admin.offsets([...this.#jobs.keys()])
+      for (const [partition, { endOffset }] of this.#jobs.entries()) {
+        const { startOffset, lag } = answers.find(({ partitionIndex }) => partitionIndex === partition) ?? {}
+        if (startOffset === endOffset && lag === 0) continue
+        left.push(`${crew.group.groupId} is at ${startOffset} of ${endOffset} in partition ${partition}, lag ${lag}`)
+      }
+    }
+    return left
+  }
+
+  #judge(): void {
+    const { brokerIds, clock } = this.#world
+    const clocks = new Map(brokerIds.map((nodeId) => [nodeId, this.#surroundings.clockRangeOf(nodeId)]))
+    const deadLetters = this.#deadLetters.map(({ records }) => [...records.values()])
+    for (const history of this.#groups.flatMap(({ crew }) => crew.histories)) {
+      const { records } = this.#jobs[history.partition]!
+      judgeQueue({ history, records, deadLetters, clocks }, clock.wallMs())
+    }
+  }
+}

@@ -1,0 +1,68 @@
+import { groupBy } from '@gregor/base'
+import { confirmed, type Delivery, headerText, type LogRecord, mayHave } from '../history.ts'
+import { queueTopics } from '../settings.ts'
+import { byRecord, contentOf, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
+
+/** How the names of the headers of KIP-1191 begin. */
+const PREFIX = '__dlq.errors.'
+const NO_CONTENT = { key: null, value: null, headers: [] }
+
+const said = (letter: LogRecord, name: string): string | undefined => headerText(letter, PREFIX + name)
+
+/** The dead letters of the group for this partition, by the offset that they name. */
+export function lettersByRecord({ history, deadLetters }: Evidence): Map<number, LogRecord[]> {
+  const { group, partition } = history
+  const letters = deadLetters[partition % deadLetters.length]!.filter(
+    (letter) => said(letter, 'group') === group.groupId && said(letter, 'partition') === String(partition)
+  )
+  return groupBy(letters, (letter) => Number(said(letter, 'offset')))
+}
+
+/** Q9: each dead letter is of a record that had to die, and says the truth about it. */
+export function judgeDeadLetters(evidence: Evidence): void {
+  const { history } = evidence
+  const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, tries: byRecord(deliveries) }))
+  for (const [offset, letters] of lettersByRecord(evidence)) {
+    for (const letter of letters) {
+      const fail = (what: string): never => {
+        throw history.violation('Q9', `the dead letter with ${contentOf(letter)} ${what}`)
+      }
+      const record = evidence.records.get(offset) ?? fail('is of no record')
+      const fault = faultOf(evidence, letter, record)
+      if (fault !== undefined) fail(fault)
+      const hasCause = rounds.some(({ mayRestart, tries }) => {
+        const deliveries = tries.get(offset) ?? []
+        const isAccepted = deliveries.some((one) => confirmed(one, 'accept') !== undefined)
+        if (isAccepted && !mayRestart && !mayBeDeleted(evidence, record, Infinity)) return false
+        return mayHaveDied(evidence, { letter, record, deliveries })
+      })
+      if (!hasCause) fail('is of a record that was accepted, or neither rejected nor at the limit nor expired')
+    }
+  }
+}
+
+function faultOf(evidence: Evidence, letter: LogRecord, record: LogRecord): string | undefined {
+  const { deadLetters, readCommitted } = evidence.history.group
+  if (deadLetters === 'none') return 'is of a group without dead letters'
+  if (readCommitted && record.aborted) return 'is of an aborted transaction'
+  if (said(letter, 'topic') !== queueTopics.jobs) return 'names another topic'
+  if (said(letter, 'message') === undefined) return 'does not say why'
+  const content = contentOf({ ...letter, headers: letter.headers.filter(({ key }) => !key.startsWith(PREFIX)) })
+  const expected = contentOf(deadLetters === 'copies' ? record : NO_CONTENT)
+  const isTooLate = content === contentOf(NO_CONTENT) && mayBeDeleted(evidence, record, Infinity)
+  return content === expected || isTooLate ? undefined : `should have ${expected}`
+}
+
+/** Whether the delivery count in the letter fits one of the three causes. */
+function mayHaveDied(
+  evidence: Evidence,
+  { letter, record, deliveries }: { letter: LogRecord; record: LogRecord; deliveries: readonly Delivery[] }
+): boolean {
+  const { group, unansweredFetches } = evidence.history
+  const count = Number(said(letter, 'delivery.count'))
+  if (deliveries.some((one) => one.count === count && mayHave(one, 'reject'))) return true
+  if (!(count <= deliveries.length + unansweredFetches)) return false
+  // The letter has the time of the broker that wrote it.
+  const writtenMs = letter.timestamp - Math.min(...Array.from(evidence.clocks.values(), ({ leastMs }) => leastMs))
+  return count === group.deliveryLimit || mayBeExpired(evidence, record, writtenMs)
+}

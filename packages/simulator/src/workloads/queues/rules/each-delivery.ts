@@ -1,0 +1,30 @@
+import { type Delivery, describeDelivery, type LogRecord, timeOf } from '../history.ts'
+import { contentOf, type Evidence, timeHeader } from './evidence.ts'
+
+/** What every delivery must fulfil, whatever the others were. */
+export function judgeDelivery(evidence: Evidence, delivery: Delivery): void {
+  const { history, records } = evidence
+  const { deliveryLimit, readCommitted } = history.group
+  const fail = (invariant: string, what: string): never => {
+    throw history.violation(invariant, `${describeDelivery(delivery)} ${what}`)
+  }
+  const record = records.get(delivery.offset) ?? fail('Q8', 'is no record of the log')
+  if (delivery.record !== undefined && contentOf(delivery.record) !== contentOf(record)) {
+    fail('Q8', `has ${contentOf(delivery.record)}, and in the log ${contentOf(record)}`)
+  }
+  if (readCommitted && record.aborted) fail('Q8', 'is of an aborted transaction')
+  if (delivery.count < 1) fail('Q4', 'is not counted')
+  if (delivery.count > deliveryLimit) fail('Q3', `is beyond the limit of ${deliveryLimit}`)
+  const untimely = whyUntimely(evidence, delivery, record)
+  if (untimely !== undefined) fail('Q7', untimely)
+}
+
+/** By the clock of the leader, wherever that has jumped. */
+function whyUntimely(evidence: Evidence, { fetch }: Delivery, record: LogRecord): string | undefined {
+  const { leastMs, mostMs } = evidence.clocks.get(fetch.nodeId)!
+  const deliverAtMs = timeHeader(evidence, record, 'deliver-at') ?? -Infinity
+  const expiresAtMs = timeHeader(evidence, record, 'expires-at') ?? Infinity
+  if (fetch.answeredMs + mostMs < deliverAtMs) return `is due at ${timeOf(deliverAtMs)}`
+  if (fetch.askedMs + leastMs > expiresAtMs) return `has expired at ${timeOf(expiresAtMs)}`
+  return undefined
+}

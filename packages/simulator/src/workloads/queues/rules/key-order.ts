@@ -1,0 +1,28 @@
+import { groupBy } from '@gregor/base'
+import { type Delivery, describeDelivery, type Round } from '../history.ts'
+import { certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted, mayBeExpired } from './evidence.ts'
+
+/** Q6: when a record is delivered, no earlier one of its key is out, and none comes out later. */
+export function judgeKeyOrder(evidence: Evidence, round: Round): void {
+  const { history, records } = evidence
+  if (!history.group.orderedByKey) return
+  const byKey = groupBy(certainDeliveries(evidence, round), ({ offset }) => records.get(offset)!.key?.toString())
+  byKey.delete(undefined)
+  for (const [key, deliveries] of byKey) {
+    for (const later of deliveries) {
+      const overtaken = deliveries.find((one) => one.offset < later.offset && overtakes(evidence, later, one))
+      if (overtaken === undefined) continue
+      throw history.violation('Q6', `key ${key}: ${describeDelivery(later)} overtakes ${describeDelivery(overtaken)}`)
+    }
+  }
+}
+
+function overtakes(evidence: Evidence, later: Delivery, earlier: Delivery): boolean {
+  const { answeredMs } = later.fetch
+  if (earlier.leaderEpoch < later.leaderEpoch || mayBeDeleted(evidence, earlier, answeredMs)) return false
+  if (earlier.leaderEpoch === later.leaderEpoch) {
+    return earlier.fetch === later.fetch || answeredMs < heldUntilMs(evidence, earlier)
+  }
+  // What has expired for one leader need not have for the next.
+  return !mayBeExpired(evidence, evidence.records.get(earlier.offset)!, answeredMs)
+}

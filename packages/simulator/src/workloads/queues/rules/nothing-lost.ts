@@ -1,0 +1,41 @@
+import { confirmed, type Delivery, describeDelivery, type LogRecord, mayHave } from '../history.ts'
+import { lettersByRecord } from './dead-letters.ts'
+import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
+
+/** Q1: the group says at `endMs` that it is done with all records, so each must have come to an end of its own. */
+export function judgeEnds(evidence: Evidence, endMs: number): void {
+  const { history, records } = evidence
+  const { group } = history
+  const tries = byRecord(history.round.deliveries)
+  const letters = lettersByRecord(evidence)
+  const startOffset = history.round.resetTo ?? (group.offsetReset === 'earliest' ? 0 : Math.min(...tries.keys()))
+  for (const record of records.values()) {
+    const { offset, aborted } = record
+    if (offset < startOffset || (aborted && group.readCommitted) || mayBeDeleted(evidence, record, endMs)) continue
+    if (letters.has(offset)) continue
+    const deliveries = tries.get(offset) ?? []
+    const rejected = deliveries.find((one) => confirmed(one, 'reject') !== undefined)
+    if (rejected !== undefined && group.deadLetters !== 'none' && !history.round.mayRestart) {
+      throw history.violation('Q9', `${describeDelivery(rejected)} was rejected, and has no dead letter`)
+    }
+    if (deliveries.some((one) => mayHave(one, 'accept'))) continue
+    if (group.deadLetters === 'none' && mayBeDropped(evidence, { record, deliveries, endMs })) continue
+    const last = deliveries.at(-1)
+    const fate = last === undefined ? 'it was never delivered' : `the last delivery was ${describeDelivery(last)}`
+    throw history.violation('Q1', `offset ${offset} is neither accepted nor dead: ${fate}`)
+  }
+}
+
+/** Without dead letters, a record that is given up leaves no trace. */
+function mayBeDropped(
+  evidence: Evidence,
+  { record, deliveries, endMs }: { record: LogRecord; deliveries: readonly Delivery[]; endMs: number }
+): boolean {
+  const { group, unansweredFetches } = evidence.history
+  const counted = Math.max(0, ...deliveries.map(({ count }) => count))
+  return (
+    deliveries.some((one) => mayHave(one, 'reject')) ||
+    counted + unansweredFetches >= group.deliveryLimit ||
+    mayBeExpired(evidence, record, endMs)
+  )
+}

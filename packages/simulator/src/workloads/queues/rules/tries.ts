@@ -1,0 +1,64 @@
+import { confirmed, type Delivery, describeDelivery, type Round, timeOf } from '../history.ts'
+import type { Backoff } from '../settings.ts'
+import { byRecord, CERTAIN_SHARE, certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted } from './evidence.ts'
+
+/** A backoff may be shorter by a fifth. */
+const JITTER_SHARE = 0.8
+
+/**
+ * The deliveries of one record, one after the other. They are ordered by leader epoch and not by time: a leader that has been
+ * replaced and does not know it yet may hand out each record once more, though it can save nothing.
+ */
+export function judgeTries(evidence: Evidence, round: Round): void {
+  const all = byRecord(round.deliveries)
+  for (const [offset, tries] of byRecord(certainDeliveries(evidence, round))) {
+    judgeNumber(evidence, { round, tries, seen: all.get(offset)!.length })
+    for (let next = 1; next < tries.length; next++) judgeNextTry(evidence, tries[next - 1]!, tries[next]!)
+  }
+}
+
+function judgeNumber(
+  { history }: Evidence,
+  { round, tries, seen }: { readonly round: Round; readonly tries: readonly Delivery[]; readonly seen: number }
+): void {
+  const last = tries.at(-1)!
+  const { deliveryLimit } = history.group
+  const leaderChanges = new Set(tries.map(({ leaderEpoch }) => leaderEpoch)).size - 1
+  if (last.offset < (round.resetTo ?? 0)) {
+    throw history.violation('Q8', `${describeDelivery(last)} is below offset ${round.resetTo} of the reset`)
+  }
+  if (tries.length > deliveryLimit + leaderChanges) {
+    const allowed = `a limit of ${deliveryLimit} and ${leaderChanges} changes of the leader`
+    throw history.violation('Q3', `offset ${last.offset} is delivered ${tries.length} times, with ${allowed}`)
+  }
+  if (last.count > seen + history.unansweredFetches) {
+    const known = `${seen} deliveries and ${history.unansweredFetches} fetches without an answer`
+    throw history.violation('Q4', `${describeDelivery(last)} counts more than ${known}`)
+  }
+}
+
+function judgeNextTry(evidence: Evidence, before: Delivery, next: Delivery): void {
+  const { history } = evidence
+  const fail = (invariant: string, what: string): never => {
+    throw history.violation(invariant, `${describeDelivery(next)} follows ${describeDelivery(before)}${what}`)
+  }
+  const end = confirmed(before, 'accept', 'release', 'reject')
+  const saved = end === undefined || mayBeDeleted(evidence, before, end.answeredMs) ? undefined : end
+  const isSameLeader = before.leaderEpoch === next.leaderEpoch
+  if (saved !== undefined && saved.verdict !== 'release') fail('Q2', `, whose ${saved.verdict} was confirmed`)
+  const lockedUntilMs = heldUntilMs(evidence, before)
+  if (isSameLeader && next.fetch.answeredMs < lockedUntilMs) fail('Q5', `, locked until ${timeOf(lockedUntilMs)}`)
+  // A delivery counts for the next leader only when its end was saved.
+  const isCounted = isSameLeader || saved !== undefined
+  if (next.count < before.count + (isCounted ? 1 : 0)) fail('Q4', '')
+  if (isSameLeader && saved !== undefined) {
+    const dueMs = saved.sentMs + backoffMs(history.group.backoff, before.count) * JITTER_SHARE * CERTAIN_SHARE
+    if (next.fetch.answeredMs < dueMs) fail('Q7', `, whose backoff lasts until ${timeOf(dueMs)}`)
+  }
+}
+
+function backoffMs(backoff: Backoff | undefined, count: number): number {
+  if (backoff === undefined) return 0
+  const factors = { fixed: 1, linear: count, exponential: 2 ** (count - 1) }
+  return Math.min(backoff.firstMs * factors[backoff.mode], backoff.maxMs)
+}

@@ -1,0 +1,268 @@
+import { describe, expect, test } from '@jest/globals'
+import type { LogRecord } from '../../src/workloads/queues/history.ts'
+import type { GroupSettings } from '../../src/workloads/queues/settings.ts'
+import { QueueStory } from './queue-story.ts'
+
+/** The code of the rule that is broken by what is told of one job. */
+function broken(group: Partial<GroupSettings>, tell: (story: QueueStory, job: LogRecord) => void): string | undefined {
+  const story = new QueueStory(group)
+  tell(story, story.job())
+  return story.broken
+}
+
+describe('Q1: nothing is lost', () => {
+  test('a record must have been accepted, though perhaps without an answer', () => {
+    expect(broken({}, () => {})).toBe('Q1')
+    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'release'))).toBe('Q1')
+    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'accept', 'refused'))).toBe('Q1')
+    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'accept', 'unknown'))).toBeUndefined()
+  })
+
+  test.each([
+    ['none', 1, 'Q1'],
+    ['none', 2, undefined],
+    ['references', 2, 'Q1']
+  ] as const)('with dead letters %s, after one try and %d fetches without an answer: %s', (deadLetters, lost, code) => {
+    const outcome = broken({ deadLetters }, (story, job) => {
+      story.deliver(job)
+      story.history.unansweredFetches = lost
+    })
+    expect(outcome).toBe(code)
+  })
+
+  test('what is deleted, aborted for its readers, or before the beginning of the group may go', () => {
+    expect(broken({}, (_, job) => (job.deletedSinceMs = 0))).toBeUndefined()
+    expect(broken({ readCommitted: true }, (_, job) => (job.aborted = true))).toBeUndefined()
+    expect(broken({ readCommitted: false }, (_, job) => (job.aborted = true))).toBe('Q1')
+    expect(broken({ offsetReset: 'latest' }, (story) => story.work(story.job()))).toBeUndefined()
+  })
+
+  test('after a reset backwards a record must be done again', () => {
+    const story = new QueueStory()
+    const job = story.job()
+    story.work(job)
+    story.reset(0)
+    expect(story.broken).toBe('Q1')
+    story.work(job)
+    expect(story.broken).toBeUndefined()
+  })
+})
+
+describe('Q2: what is done stays done', () => {
+  test.each([
+    ['accept', 'confirmed', 2, 'Q2'],
+    ['reject', 'confirmed', 2, 'Q2'],
+    ['accept', 'unknown', 2, undefined],
+    ['accept', 'confirmed', 0, undefined]
+  ] as const)('an %s of epoch 1 is %s, then epoch %d delivers: %s', (verdict, outcome, leaderEpoch, code) => {
+    const result = broken({}, (story, job) => {
+      story.acknowledge(story.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
+      story.deliver(job, { leaderEpoch })
+    })
+    expect(result).toBe(code)
+  })
+})
+
+describe('Q3: the delivery limit', () => {
+  const tell = (tries: readonly (readonly [count: number, leaderEpoch: number])[]) =>
+    broken({ deliveryLimit: 2 }, (story, job) => {
+      for (const [count, leaderEpoch] of tries) story.hangUp(story.deliver(job, { count, leaderEpoch }))
+    })
+
+  // prettier-ignore
+  test('each new leader may repeat one try, and no leader more', () => {
+    expect(tell([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
+    expect(tell([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
+    expect(tell([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
+  })
+})
+
+describe('Q4: delivery counts', () => {
+  test.each([
+    ['the same leader counts on', 'unknown', { count: 1 }, 'Q4'],
+    ['a new leader counts a confirmed release', 'confirmed', { count: 1, leaderEpoch: 1 }, 'Q4'],
+    ['a new leader need not count another', 'unknown', { count: 1, leaderEpoch: 1 }, undefined],
+    ['no try is counted that nobody can have got', 'confirmed', { count: 3 }, 'Q4']
+  ] as const)('%s', (_, outcome, next, code) => {
+    const result = broken({}, (story, job) => {
+      story.acknowledge(story.deliver(job), 'release', outcome)
+      story.work(job, next)
+    })
+    expect(result).toBe(code)
+  })
+})
+
+describe('Q5: one holder of a lock', () => {
+  test.each([
+    [500, 0, 'Q5'],
+    [1000, 0, undefined],
+    [500, 1, undefined]
+  ])('after %d ms epoch %d gives it to another: %s', (waitMs, leaderEpoch, code) => {
+    const result = broken({}, (story, job) => {
+      story.deliver(job)
+      story.nowMs += waitMs
+      story.work(job, { count: 2, leaderEpoch })
+    })
+    expect(result).toBe(code)
+  })
+
+  test.each([
+    ['confirmed', 'Q5'],
+    ['unknown', undefined]
+  ] as const)('a renewal that is %s: %s', (outcome, code) => {
+    const result = broken({}, (story, job) => {
+      const first = story.deliver(job)
+      story.nowMs += 600
+      story.acknowledge(first, 'renew', outcome)
+      story.nowMs += 600
+      story.work(job, { count: 2 })
+    })
+    expect(result).toBe(code)
+  })
+
+  test('an acknowledgement is not confirmed when another worker has the record', () => {
+    const result = broken({}, (story, job) => {
+      const first = story.deliver(job)
+      story.nowMs += 1000
+      const second = story.deliver(job, { count: 2 })
+      story.acknowledge(first, 'release')
+      story.acknowledge(second, 'accept')
+    })
+    expect(result).toBe('Q5')
+  })
+})
+
+describe('Q6: order by key', () => {
+  test.each([
+    [true, 'key', 'Q6'],
+    [true, 'other', undefined],
+    [true, null, undefined],
+    [false, 'key', undefined]
+  ])('ordered %s: a record with the key %s is out beside the first: %s', (orderedByKey, key, code) => {
+    const result = broken({ orderedByKey }, (story, job) => {
+      const first = story.deliver(job)
+      story.work(story.job({ key }))
+      story.acknowledge(first, 'accept')
+    })
+    expect(result).toBe(code)
+  })
+
+  test('two records of a key are not in one answer, even if nobody acknowledges them', () => {
+    const result = broken({ orderedByKey: true }, (story, job) => {
+      const first = story.deliver(job)
+      Object.assign(first.fetch.session, { aliveUntilMs: 0 })
+      story.deliver(story.job(), { fetch: first.fetch })
+    })
+    expect(result).toBe('Q6')
+  })
+
+  test.each([0, 1])('epoch %d does not deliver an earlier record after a later one', (leaderEpoch) => {
+    const result = broken({ orderedByKey: true }, (story, job) => {
+      story.work(story.job())
+      story.work(job, { leaderEpoch })
+    })
+    expect(result).toBe('Q6')
+  })
+
+  test('the lock of an earlier leader holds up nothing', () => {
+    const result = broken({ orderedByKey: true }, (story, job) => {
+      story.deliver(job)
+      story.work(job, { leaderEpoch: 1 })
+      story.work(story.job(), { leaderEpoch: 1 })
+    })
+    expect(result).toBeUndefined()
+  })
+})
+
+describe('Q7: times', () => {
+  test.each([
+    [{ 'deliver-at': 600 }, 0, 'Q7'],
+    [{ 'deliver-at': 600 }, 200, undefined],
+    [{ 'deliver-at': 400, 'expires-at': 600 }, 0, undefined],
+    [{ 'expires-at': 400 }, 0, 'Q7'],
+    [{ 'expires-at': 400 }, 200, undefined]
+  ])('%j is delivered at 500 by a clock that is off by %d: %s', (headers, errorMs, code) => {
+    const story = new QueueStory()
+    story.clock = { leastMs: -errorMs, mostMs: errorMs }
+    story.nowMs = 500
+    story.work(story.job({ headers }))
+    expect(story.broken).toBe(code)
+  })
+
+  test.each([
+    [100, 'Q7'],
+    [200, undefined]
+  ])('the third try comes %d ms after a release, with a backoff of twice 100 ms: %s', (waitMs, code) => {
+    const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (story, job) => {
+      story.hangUp(story.deliver(job))
+      story.acknowledge(story.deliver(job, { count: 2 }), 'release')
+      story.nowMs += waitMs
+      story.work(job, { count: 3 })
+    })
+    expect(result).toBe(code)
+  })
+})
+
+describe('Q8: only records of the log', () => {
+  test('not other bytes, other offsets, or aborted records for read_committed', () => {
+    expect(broken({}, (story, job) => story.work({ ...job, value: Buffer.from('other') }))).toBe('Q8')
+    expect(broken({}, (story, job) => story.work({ ...job, offset: 7 }))).toBe('Q8')
+    expect(broken({ readCommitted: true }, (story, job) => story.work(Object.assign(job, { aborted: true })))).toBe(
+      'Q8'
+    )
+  })
+
+  test('nothing below a reset, once the leader is known to have heard of it', () => {
+    const story = new QueueStory()
+    const skipped = story.job()
+    story.reset(1)
+    story.deliver(skipped)
+    story.work(story.job())
+    expect(story.broken).toBeUndefined()
+    story.deliver(skipped)
+    expect(story.broken).toBe('Q8')
+  })
+})
+
+describe('Q9: dead letters', () => {
+  test.each([
+    ['copies', { copy: true }, 1, undefined],
+    ['references', {}, 1, undefined],
+    ['copies', {}, 1, 'Q9'],
+    ['references', { copy: true }, 1, 'Q9'],
+    ['references', { topic: 'other' }, 1, 'Q9'],
+    ['references', {}, 2, 'Q9'],
+    ['none', {}, 1, 'Q9']
+  ] as const)(
+    'a group with %s has the letter %j with count %d for a first try: %s',
+    (deadLetters, how, count, code) => {
+      const result = broken({ deadLetters }, (story, job) => {
+        story.acknowledge(story.deliver(job), 'reject')
+        story.deadLetter(job, count, how)
+      })
+      expect(result).toBe(code)
+    }
+  )
+
+  test('a rejected record has one, and an accepted record none', () => {
+    const group = { deadLetters: 'references' } as const
+    expect(broken(group, (story, job) => story.acknowledge(story.deliver(job), 'reject'))).toBe('Q9')
+    const accepted = broken(group, (story, job) => {
+      story.history.unansweredFetches = 2
+      story.work(job)
+      story.deadLetter(job, 3)
+    })
+    expect(accepted).toBe('Q9')
+  })
+
+  test.each([
+    [400, undefined],
+    [600, 'Q9']
+  ])('a record that expires at %d has its letter at 500: %s', (expiresAtMs, code) => {
+    const story = new QueueStory({ deadLetters: 'references' })
+    const job = story.job({ headers: { 'expires-at': expiresAtMs } })
+    story.nowMs = 500
+    story.deadLetter(job, 0)
+    expect(story.broken).toBe(code)
+  })
+})
