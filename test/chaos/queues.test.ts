@@ -1,0 +1,145 @@
+// The simulator's workers and its rules Q1 to Q10, while real leaders and coordinators are killed with -9.
+import { CompressionCodec } from '@gregor/protocol'
+import {
+  createQueuesWorkload,
+  type QueueSettings,
+  queueShape,
+  type QueueStep,
+  queueTopics,
+  SeededRandom
+} from '@gregor/simulator'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import type { Kafka } from 'kafkajs'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { securedByRequest } from '../support/secured-cluster.ts'
+import { socketWorld } from '../support/socket-world.ts'
+import { until } from '../support/until.ts'
+
+const settings: QueueSettings = {
+  partitions: 3,
+  deadLetterPartitions: 2,
+  groups: [
+    {
+      groupId: 'workers',
+      offsetReset: 'earliest',
+      readCommitted: true,
+      lockMs: 1000,
+      deliveryLimit: 3,
+      orderedByKey: true,
+      backoff: { mode: 'exponential', firstMs: 50, maxMs: 300 },
+      timeHeaders: true,
+      deadLetters: 'copies',
+      resetAfterMs: undefined
+    }
+  ],
+  workersPerGroup: 4,
+  intervalMs: 50,
+  keys: 20,
+  compression: CompressionCodec.LZ4,
+  transactions: true,
+  deletions: false
+}
+
+/** With one partition each, their leaders are the coordinators. */
+const coordinatorTopics = { group: '__consumer_offsets', share: '__share_group_state' }
+
+/** At which step of a worker which broker dies: the leader of a topic, or else the one that the worker asks. */
+const kills: readonly { readonly step: QueueStep; readonly leaderOf?: string }[] = [
+  { step: 'delivered' },
+  { step: 'acknowledge', leaderOf: coordinatorTopics.share },
+  { step: 'join', leaderOf: coordinatorTopics.group },
+  { step: 'confirmed' },
+  { step: 'confirmed', leaderOf: coordinatorTopics.share },
+  { step: 'reject' }
+]
+
+const waitMs = 60_000
+let cluster: TestCluster
+let kafka: Kafka
+
+beforeAll(async () => {
+  cluster = await startTestCluster({
+    secured: securedByRequest,
+    settings: {
+      'offsets.topic.num.partitions': '1',
+      'transaction.state.log.num.partitions': '1',
+      'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
+      'share.coordinator.state.topic.num.partitions': '1',
+      'group.share.min.record.lock.duration.ms': '1000',
+      'group.share.min.session.timeout.ms': '3000',
+      'group.share.session.timeout.ms': '3000',
+      'group.share.min.heartbeat.interval.ms': '300',
+      'group.share.heartbeat.interval.ms': '300'
+    }
+  })
+  kafka = kafkaClient(cluster.bootstrap)
+  const topics = queueShape(settings).topics.map(
+    ({ name, partitions, replicationFactor, minInsyncReplicas, configs }) => {
+      const all = { ...configs, 'min.insync.replicas': String(minInsyncReplicas) }
+      const configEntries = Object.entries(all).map(([key, value]) => ({ name: key, value }))
+      return { topic: name, numPartitions: partitions, replicationFactor, configEntries }
+    }
+  )
+  await withAdmin(kafka, (admin) => admin.createTopics({ topics }))
+}, 90_000)
+afterAll(() => cluster?.dispose(), 90_000)
+
+test('jobs in order by key end accepted or dead, while workers, leaders and both coordinators are killed', async () => {
+  const complaints: string[] = []
+  const world = socketWorld({
+    layout: cluster.layout,
+    random: new SeededRandom(1),
+    complain: (text) => complaints.push(text)
+  })
+  let onStep: ((step: QueueStep, nodeId: number) => void) | undefined
+  const workload = createQueuesWorkload(() => world, settings, {
+    // All share the clock of this host, which is read in whole milliseconds and may be adjusted a little.
+    clockRangeOf: () => ({ leastMs: -50, mostMs: 50 }),
+    onStep: (step, nodeId) => onStep?.(step, nodeId)
+  })
+  const eventually = <Value>(what: string, condition: () => Promise<Value> | Value) =>
+    until(what, () => (expect(complaints).toEqual([]), condition()), waitMs)
+  const workGoesOn = async (): Promise<void> => {
+    const before = workload.counts()['jobsAccepted']!
+    await eventually('jobs are accepted', () => workload.counts()['jobsAccepted']! > before + 30)
+  }
+
+  await workload.prepare()
+  workload.start()
+  try {
+    for (const { step, leaderOf } of kills) {
+      await workGoesOn()
+      const leader = leaderOf === undefined ? undefined : (await partitionsOf([leaderOf]))[0]!.leader
+      let killed: Promise<number> | undefined
+      onStep = (taken, askedId) => {
+        const victim = leader ?? askedId
+        if (taken === step) killed ??= killBroker(cluster, victim).then(() => victim)
+      }
+      await cluster.start(await eventually(`a worker takes the step ${step}`, () => killed))
+      await eventually('all replicas are in sync', allInSync)
+    }
+    await workGoesOn()
+  } finally {
+    workload.stop()
+  }
+  await eventually('the clients have ended', () => workload.idle)
+  await workload.check()
+
+  expect(complaints).toEqual([])
+  const counts = workload.counts()
+  expect(counts['deadLetters']).toBeGreaterThan(0)
+  expect(counts['workerDeaths']! + counts['workerHangUps']!).toBeGreaterThan(0)
+})
+
+async function partitionsOf(topics: string[]) {
+  const metadata = await withAdmin(kafka, (admin) => admin.fetchTopicMetadata({ topics }))
+  return metadata.topics.flatMap(({ partitions }) => partitions)
+}
+
+function allInSync(): Promise<boolean> {
+  return partitionsOf([...Object.values(queueTopics), ...Object.values(coordinatorTopics)]).then(
+    (partitions) => partitions.every(({ isr }) => isr.length === 3),
+    () => false
+  )
+}
