@@ -18,6 +18,7 @@ const layers = [
   'metadata',
   'controller',
   'replication',
+  'tier',
   'coordinator',
   'share',
   'broker',

@@ -83,13 +83,13 @@ describe('local retention', () => {
   })
 })
 
-test('a closed segment comes with its indexes, and the epochs and producers at its end', async () => {
+test('a closed segment comes with the epochs and producers at its end', async () => {
   const { log } = await sixSegments({ 'local.retention.bytes': 1 })
   await expect(log.tier.contentOf(at(5))).rejects.toThrow('no closed segment')
   const content = await log.tier.contentOf(at(2))
   const batch = Buffer.alloc(content.sizeBytes)
   await content.read(batch, 0)
-  expect([baseOffsetOf(batch), content.endOffset, content.timeIndex.length]).toEqual([2, 3, 12])
+  expect([baseOffsetOf(batch), content.endOffset]).toEqual([2, 3])
   expect(content.epochs).toEqual([
     { epoch: 0, startOffset: 0 },
     { epoch: 1, startOffset: 2 }

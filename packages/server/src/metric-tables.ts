@@ -6,6 +6,7 @@ import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { rpcMetrics } from '@gregor/rpc'
 import { shareMetrics } from '@gregor/share'
+import { tierMetrics } from '@gregor/tier/metric-table'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from './metrics/process-metrics.ts'
 
@@ -21,6 +22,7 @@ export const metricTables = [
   rpcMetrics,
   shareCoordinatorMetrics,
   shareMetrics,
+  tierMetrics,
   tlsMetrics,
   transactionCoordinatorMetrics
 ] as const

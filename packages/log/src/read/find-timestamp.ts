@@ -160,7 +160,8 @@ async function scanFrom(
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
 }
 
-function firstRecord(
+/** The first record of a batch that passes a test. */
+export function firstRecord(
   buffer: Buffer,
   at: number,
   test: (timestamp: number, offset: number) => boolean

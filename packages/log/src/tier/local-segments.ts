@@ -1,9 +1,7 @@
 import { type Offset, TimestampMs } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
-import type { IndexFile } from '../index/index-file.ts'
 import { isTiered } from '../log-config.ts'
 import { logName, type LogServices, type LogState, withStableFiles } from '../log-state.ts'
-import { loadTransactionIndex } from '../producers/aborted-transactions.ts'
 import { producersAt } from '../producers/load-producers.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
@@ -45,18 +43,8 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
     throw new Error(`${logName(state)} has no closed segment at offset ${baseOffset}`)
   }
   const { generation } = state
-  const { sizeBytes, offsetIndex, timeIndex, transactionIndex } = segment
+  const { sizeBytes } = segment
   const prefix = await prefixAt(state, services, state.segments[at + 1]!.baseOffset)
-  const entriesOf = async (
-    index: IndexFile,
-    load: () => Promise<unknown> = () => index.load(services.files)
-  ): Promise<Buffer> => {
-    // Other indexes may take the memory back meanwhile.
-    while (index.loaded === undefined) await load()
-    const entries = Buffer.concat([index.loaded.bytes, index.pending.bytes])
-    services.indexMemory.touch(index)
-    return entries
-  }
   const readFile = async (target: Uint8Array, position: number): Promise<void> => {
     if (state.generation !== generation || !state.segments.includes(segment)) {
       throw new Error(`the segment ${segment.path} was deleted or truncated`)
@@ -68,9 +56,6 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
   return {
     ...prefix,
     sizeBytes,
-    offsetIndex: await entriesOf(offsetIndex),
-    timeIndex: await entriesOf(timeIndex),
-    transactionIndex: await entriesOf(transactionIndex, () => loadTransactionIndex(state, services, segment)),
     read: (target, position) => withStableFiles(state, () => readFile(target, position))
   }
 }

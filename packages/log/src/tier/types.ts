@@ -24,12 +24,9 @@ export interface LogPrefix {
   readonly producerSnapshot: Buffer
 }
 
-/** A closed segment, for an upload. The indexes are in the formats of their files. */
+/** A closed segment, for an upload. */
 export interface SegmentContent extends LogPrefix {
   readonly sizeBytes: number
-  readonly offsetIndex: Buffer
-  readonly timeIndex: Buffer
-  readonly transactionIndex: Buffer
   /** Fills `target` with bytes of its batches, wherever its file is by now. Rejects when it was deleted or truncated. */
   read(target: Uint8Array, position: number): Promise<void>
 }
@@ -45,7 +42,7 @@ export interface TieredLog {
   segments(): Promise<LocalSegment[]>
   /** Rejects when there is no such closed segment. */
   contentOf(baseOffset: Offset): Promise<SegmentContent>
-  /** Those whose end markers are in local segments, and that overlap the offsets. */
+  /** Those that overlap these local offsets, which are below the last stable offset. */
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
   /** Where a replica begins that leaves out what the tier has; undefined = at the log start. */
   readonly copyStartOffset: Offset | undefined

@@ -9,7 +9,7 @@ export interface ColdRecords {
    * Undefined = `read` would not wait for the tier. Otherwise it begins to fetch what is missing, and resolves when that is there.
    * While the tier fails or a limit is reached it resolves later, or never. It does not reject.
    */
-  prepare(from: Offset, options: { readonly withAborted: boolean }): Promise<void> | undefined
+  prepare(from: Offset): Promise<void> | undefined
   /** As `PartitionLog.read`, but only from one object. Rejects when the records are missing or damaged. */
   read(from: Offset, options: Parameters<PartitionLog['read']>[1]): Promise<LogRead>
   /** The first record at or after a timestamp. Rejects when the tier does not answer in time. */

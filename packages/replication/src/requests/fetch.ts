@@ -110,7 +110,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   /** Records that are on their way from the tier count as not there yet, so they hold up no other partition. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
-    const coming = cold?.prepare(fetchOffset, { withAborted: this.#request.readCommitted })
+    const coming = cold?.prepare(fetchOffset)
     if (coming === undefined) return false
     this.#coldWaitMs = cold!.waitMs
     void coming.then(() => this.#fetcher.answerSoon(this))
@@ -173,7 +173,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   #coldSource({ fetchOffset }: FetchEntry, { log }: Readable): Source | undefined {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     if (cold === undefined) return noTier
-    return cold.prepare(fetchOffset, { withAborted: this.#request.readCommitted }) === undefined ? cold : undefined
+    return cold.prepare(fetchOffset) === undefined ? cold : undefined
   }
 
   /** False when the records have to wait for memory; `#read` goes on then. */

@@ -1,0 +1,66 @@
+import { LeaderEpoch } from '@gregor/base'
+import type { LogPrefix, PartitionLog } from '@gregor/log'
+import type { TierObject } from './object-keys.ts'
+
+/** The part of an object that a log uses. */
+export interface Link {
+  readonly object: TierObject
+  readonly fromOffset: number
+  readonly endOffset: number
+}
+
+export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
+
+/**
+ * Up to where an object has the records that a log has or had; undefined = only the epochs in its footer can tell. After an unclean
+ * election it may hold another history. Two logs agree up to where the last epoch that both know ends in either (KIP-101).
+ */
+export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
+  const endOfEpoch = (epoch: number): number | undefined => {
+    const known = log.endOffsetForEpoch(LeaderEpoch(epoch))
+    return known?.epoch === epoch ? known.endOffset : undefined
+  }
+  const endOfLast = endOfEpoch(object.lastEpoch)
+  if (endOfLast !== undefined) return Math.min(object.endOffset, endOfLast)
+  // A log that has lost its file of epochs knows only those of its local records.
+  const oldest = log.nextEpoch(LeaderEpoch(-1))
+  if (oldest === undefined || object.endOffset <= oldest.startOffset) return object.endOffset
+  if (epochs === undefined) return undefined
+  const shared = epochs.findLastIndex(({ epoch }) => endOfEpoch(epoch) !== undefined)
+  if (shared === -1) return object.baseOffset
+  return Math.min(endOfEpoch(epochs[shared]!.epoch)!, epochs[shared + 1]?.startOffset ?? object.endOffset)
+}
+
+/** Covers as many offsets from `startOffset` on as the objects can. Two leaders may have uploaded the same ones: each is used once. */
+export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffset: number): Link[] {
+  const byBase = objects.toSorted(
+    (left, right) => left.object.baseOffset - right.object.baseOffset || right.endOffset - left.endOffset
+  )
+  const chain: Link[] = []
+  for (const { object, endOffset } of byBase) {
+    const fromOffset = Math.max(object.baseOffset, chain.at(-1)?.endOffset ?? startOffset)
+    if (endOffset > fromOffset) chain.push({ object, fromOffset, endOffset })
+  }
+  return chain
+}
+
+/** The first offset from `startOffset` on that the chain lacks. */
+export function endOfChain(chain: readonly Link[], startOffset: number): number {
+  let end = startOffset
+  for (const { fromOffset, endOffset } of chain) {
+    if (fromOffset > end) break
+    end = Math.max(end, endOffset)
+  }
+  return end
+}
+
+/** The index of the first link that ends after an offset. */
+export function linkIndexFor(chain: readonly Link[], offset: number): number {
+  let low = 0
+  for (let high = chain.length; low < high;) {
+    const middle = (low + high) >>> 1
+    if (chain[middle]!.endOffset <= offset) low = middle + 1
+    else high = middle
+  }
+  return low
+}

@@ -1,0 +1,66 @@
+import { LeaderEpoch, Offset, ProducerId } from '@gregor/base'
+import type { AbortedTransaction, LogPrefix } from '@gregor/log'
+import { crc32c, readInt64, writeInt64 } from '@gregor/protocol'
+
+/** Where a batch begins, and the largest timestamp of all batches before it. */
+export interface IndexEntry {
+  readonly position: number
+  readonly baseOffset: number
+  readonly timestampBeforeMs: number
+}
+
+/** What follows the batches in the object of a segment. */
+export interface Footer extends Omit<LogPrefix, 'endOffset'> {
+  /** In order. The first batch has an entry. */
+  readonly index: readonly IndexEntry[]
+  /** All that have records in the object, wherever they end. So a reader needs no other object. */
+  readonly aborted: readonly AbortedTransaction[]
+}
+
+/** An object is not as it was written. */
+export class DamagedObjectError extends Error {
+  override readonly name = 'DamagedObjectError'
+}
+
+const MAGIC = 0x47_52_54_31 // GRT1
+/** The magic, the CRC-32C of all that follows it, and the numbers of index entries, aborted transactions and epochs. */
+const HEAD_BYTES = 20
+
+/** After the head come the three tables, as rows of int64, and then the producer snapshot. */
+export function encodeFooter({ index, aborted, epochs, producerSnapshot }: Footer): Buffer {
+  const numbers = [
+    ...index.flatMap((entry) => [entry.position, entry.baseOffset, entry.timestampBeforeMs]),
+    ...aborted.flatMap((one) => [one.producerId, one.firstOffset, one.lastOffset, one.lastStableOffset]),
+    ...epochs.flatMap((one) => [one.epoch, one.startOffset])
+  ]
+  const footer = Buffer.alloc(HEAD_BYTES + numbers.length * 8 + producerSnapshot.length)
+  for (const [at, count] of [index.length, aborted.length, epochs.length].entries())
+    footer.writeUInt32BE(count, 8 + at * 4)
+  for (const [at, number] of numbers.entries())
+    writeInt64(footer, HEAD_BYTES + at * 8, Math.min(number, Number.MAX_SAFE_INTEGER))
+  producerSnapshot.copy(footer, HEAD_BYTES + numbers.length * 8)
+  footer.writeUInt32BE(MAGIC, 0)
+  footer.writeUInt32BE(crc32c(footer.subarray(8)), 4)
+  return footer
+}
+
+export function decodeFooter(footer: Buffer, key: string): Footer {
+  const isSound =
+    footer.length >= HEAD_BYTES &&
+    footer.readUInt32BE(0) === MAGIC &&
+    footer.readUInt32BE(4) === crc32c(footer.subarray(8))
+  if (!isSound) throw new DamagedObjectError(`the footer of the object ${key} is damaged`)
+  let at = HEAD_BYTES
+  const next = (): number => readInt64(footer, (at += 8) - 8)
+  const table = <Row>(number: number, row: () => Row): Row[] =>
+    Array.from({ length: footer.readUInt32BE(8 + number * 4) }, row)
+  const index = table(0, () => ({ position: next(), baseOffset: next(), timestampBeforeMs: next() }))
+  const aborted = table(1, () => ({
+    producerId: ProducerId(next()),
+    firstOffset: Offset(next()),
+    lastOffset: Offset(next()),
+    lastStableOffset: Offset(next())
+  }))
+  const epochs = table(2, () => ({ epoch: LeaderEpoch(next()), startOffset: Offset(next()) }))
+  return { index, aborted, epochs, producerSnapshot: footer.subarray(at) }
+}

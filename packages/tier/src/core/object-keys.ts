@@ -1,0 +1,46 @@
+import type { ListedObject } from '../bucket.ts'
+
+interface Place {
+  readonly topicId: string
+  readonly partition: number
+}
+
+/** What the key of a segment's object tells. So a list of the bucket is all that retention and look-ups need. */
+export interface SegmentFacts {
+  readonly baseOffset: number
+  /** The first offset that it does not have. */
+  readonly endOffset: number
+  /** The leader epoch of its last record. */
+  readonly lastEpoch: number
+  /** The largest timestamp of its records; where they have none, the time of its segment. */
+  readonly maxTimestampMs: number
+  /** Of its batches. Its footer follows them. */
+  readonly recordBytes: number
+}
+
+export type TierObject = SegmentFacts & ListedObject
+
+/** Keys are relative to the cluster's part of the bucket. */
+export const topicPrefix = (topicId: string): string => `${topicId}/`
+export const partitionPrefix = ({ topicId, partition }: Place): string => `${topicPrefix(topicId)}${partition}/`
+/** Small objects about a topic. */
+export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
+/** Holds a log start in decimal digits. It is written before objects below that are deleted. */
+export const startKey = ({ topicId, partition }: Place): string => `${topicNotesPrefix(topicId)}start-${partition}`
+
+/** Sorts by the last offset. `random` keeps two leaders from writing the same key. */
+export function objectKey(place: Place, facts: SegmentFacts, random: string): string {
+  const { baseOffset, endOffset, lastEpoch, maxTimestampMs, recordBytes } = facts
+  const lastOffset = String(endOffset - 1).padStart(20, '0')
+  const whole = BigInt(Math.floor(maxTimestampMs))
+  return partitionPrefix(place) + [lastOffset, baseOffset, Math.max(0, lastEpoch), whole, recordBytes, random].join('-')
+}
+
+/** Undefined for an object that is no segment. */
+export function parseObject(listed: ListedObject): TierObject | undefined {
+  const fields = /\/(\d{20})-(\d+)-(\d+)-(\d+)-(\d+)-[\da-f]+$/.exec(listed.key)?.slice(1).map(Number)
+  if (fields === undefined) return undefined
+  const [lastOffset = 0, baseOffset = 0, lastEpoch = 0, maxTimestampMs = 0, recordBytes = 0] = fields
+  if (recordBytes >= listed.sizeBytes || baseOffset > lastOffset) return undefined
+  return { ...listed, baseOffset, endOffset: lastOffset + 1, lastEpoch, maxTimestampMs, recordBytes }
+}

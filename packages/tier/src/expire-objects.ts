@@ -1,0 +1,77 @@
+import { Offset } from '@gregor/base'
+import type { PartitionLog } from '@gregor/log'
+import { ErrorCode } from '@gregor/protocol'
+import { bodyOf, getIfThere } from './bucket.ts'
+import type { Catalog } from './catalog.ts'
+import { startKey, type TierObject } from './core/object-keys.ts'
+import type { TierServices } from './services.ts'
+
+interface Expiring {
+  readonly services: TierServices
+  readonly log: PartitionLog
+  readonly catalog: Catalog
+  readonly signal: AbortSignal
+}
+
+/** How long followers may take to save a new log start. The next round tries again. */
+const START_TIMEOUT_MS = 10_000
+
+/** Objects that no reader will need: those below the log start, and those of another history that retention would have deleted. */
+export function uselessObjects({ log, catalog, services }: Expiring): TierObject[] {
+  const used = new Set(catalog.chain.map(({ object }) => object))
+  const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
+  const nowMs = services.ports.clock.wallMs()
+  const isForeign = (object: TierObject): boolean =>
+    !used.has(object) && object.lastEpoch < log.epochForOffset(log.logEndOffset)
+  const isOld = ({ maxTimestampMs }: TierObject): boolean => retentionMs >= 0 && nowMs - maxTimestampMs > retentionMs
+  return catalog.objects.filter(
+    (object) => object.endOffset <= log.logStartOffset || (isForeign(object) && isOld(object))
+  )
+}
+
+/**
+ * Lets the log start at an offset, and deletes the objects that are useless then. All replicas have the start first (kafka#14349):
+ * a crash in between leaves garbage, which the next leader deletes.
+ */
+export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
+  const { services, log, catalog, signal } = expiring
+  if (startOffset <= log.logStartOffset && uselessObjects(expiring).length === 0) return
+  if (!(await raiseStart(expiring, startOffset))) return
+  const useless = uselessObjects(expiring).filter(
+    ({ endOffset }) => endOffset <= startOffset || endOffset > log.logStartOffset
+  )
+  if (useless.length === 0) return
+  const { bucket } = services.ports
+  const meters = services.meters.of(log.identity.topic)
+  try {
+    await bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
+    for (const object of useless) {
+      signal.throwIfAborted()
+      meters.deleteRequests.inc()
+      await bucket.delete(object.key)
+      catalog.remove(object)
+    }
+  } catch (error) {
+    meters.deleteErrors.inc()
+    throw error
+  }
+}
+
+/**
+ * A leader that was elected uncleanly may start before records that an earlier one has deleted. It goes on after them only if the
+ * bucket says so: one that merely lacks them may be the wrong bucket.
+ */
+export async function skipDeleted(expiring: Expiring): Promise<void> {
+  const { services, log, catalog } = expiring
+  const next = Math.min(catalog.chain[0]?.fromOffset ?? Infinity, log.localStartOffset)
+  if (next <= log.logStartOffset) return
+  const noted = await getIfThere(services.ports.bucket, startKey(log.identity))
+  if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
+}
+
+/** Resolves with whether all live replicas have it. */
+async function raiseStart({ services, log, signal }: Expiring, offset: Offset): Promise<boolean> {
+  signal.throwIfAborted()
+  const { errorCode } = await services.ports.deleteRecords({ ...log.identity, offset }, { timeoutMs: START_TIMEOUT_MS })
+  return errorCode === ErrorCode.NONE
+}

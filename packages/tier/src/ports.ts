@@ -1,0 +1,29 @@
+import type { Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
+import type { BrokerConfigValues } from '@gregor/config'
+import type { Replicas } from '@gregor/replication'
+import type { Bucket } from './bucket.ts'
+
+export type TierSettings = Pick<
+  BrokerConfigValues,
+  | 'remote.log.manager.task.interval.ms'
+  | 'remote.log.manager.copy.max.bytes.per.second'
+  | 'remote.log.manager.fetch.max.bytes.per.second'
+  | 'remote.fetch.max.wait.ms'
+  | 'remote.list.offsets.request.timeout.ms'
+  | 'remote.log.index.file.cache.total.size.bytes'
+>
+
+/** What tiered storage needs of its broker. */
+export interface TierPorts {
+  /** The cluster's part of it. */
+  readonly bucket: Bucket
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly random: Random
+  readonly logger: Logger
+  readonly metrics: Metrics
+  readonly fileSystem: FileSystem
+  /** For what is read from the bucket. It is emptied at its first use. */
+  readonly cacheFolder: string
+  readonly deleteRecords: Replicas['deleteRecords']
+}

@@ -1,0 +1,177 @@
+import { join } from 'node:path'
+import { Gate } from '@gregor/base'
+import type { Bucket } from '../bucket.ts'
+import type { TierObject } from '../core/object-keys.ts'
+import type { TierPorts } from '../ports.ts'
+
+/** One request fetches so much. Smaller ones would cost more than the storage does (aiven#538). */
+export const CHUNK_BYTES = 4 * 1024 * 1024
+/** Requests at a time. Each holds its chunk in memory until the file has it. */
+const FETCHES_MAX = 8
+/** Chunks that are fetched only because a reader may soon need them leave room for those that one needs now. */
+const AHEAD_FETCHES_MAX = 6
+/** Chunks that stay in memory while the disk does not take them. */
+const UNWRITTEN_MAX = 4
+
+interface Chunk {
+  readonly path: string
+  readonly sizeBytes: number
+  /** Its bytes, if the disk did not take them. */
+  unwritten: Buffer | undefined
+  readers: number
+}
+
+/** The batches of objects, in chunks on the local disk. Those that were used last stay. Readers of one chunk share its request. */
+export class ChunkCache {
+  bytesMax = Infinity
+  readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder'>
+  readonly #bucket: Pick<Bucket, 'get'>
+  /** The one that was used last is last. */
+  readonly #chunks = new Map<string, Chunk>()
+  readonly #loading = new Map<string, Promise<Chunk>>()
+  readonly #fetches = new Gate(FETCHES_MAX)
+  #emptied: Promise<void> | undefined
+  #files = 0
+  #bytes = 0
+  #unwritten = 0
+
+  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder'>, bucket: Pick<Bucket, 'get'>) {
+    this.#ports = ports
+    this.#bucket = bucket
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** How many bytes of an object are here from a position on, up to `wantedBytes`. */
+  bytesFrom(object: TierObject, position: number, wantedBytes: number): number {
+    const end = Math.min(object.recordBytes, position + wantedBytes)
+    let reached = position
+    while (reached < end && this.#chunks.has(nameOf(object, chunkAt(reached))))
+      reached = (chunkAt(reached) + 1) * CHUNK_BYTES
+    return Math.max(0, Math.min(reached, end) - position)
+  }
+
+  /** Resolves when these bytes are here. */
+  async load(object: TierObject, position: number, length: number): Promise<void> {
+    await Promise.all(chunksOf(object, position, length).map((number) => this.#load(object, number)))
+  }
+
+  /** Begins to fetch these bytes, as far as there is room for requests and in the cache. */
+  loadAhead(object: TierObject, position: number, length: number): void {
+    for (const number of chunksOf(object, position, length)) {
+      if (this.#loading.size >= Math.min(AHEAD_FETCHES_MAX, this.bytesMax / CHUNK_BYTES / 4)) return
+      // Whoever needs it asks again, and learns of the failure.
+      this.#load(object, number).catch(() => {})
+    }
+  }
+
+  /** Waits for what is not here. */
+  async read(object: TierObject, position: number, length: number): Promise<Buffer> {
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, object.recordBytes - position)))
+    for (const number of chunksOf(object, position, length)) {
+      const from = Math.max(position, number * CHUNK_BYTES)
+      const target = bytes.subarray(from - position, (number + 1) * CHUNK_BYTES - position)
+      await this.#readChunk(object, number, target, from - number * CHUNK_BYTES)
+    }
+    return bytes
+  }
+
+  async #readChunk(object: TierObject, number: number, target: Buffer, position: number): Promise<void> {
+    const chunk = await this.#load(object, number)
+    if (chunk.unwritten !== undefined) return void chunk.unwritten.copy(target, 0, position)
+    chunk.readers++
+    const isRead = await this.#readFile(chunk, target, position).catch(() => false)
+    chunk.readers--
+    if (isRead) return
+    // The file is only a copy.
+    this.#drop(nameOf(object, number), chunk)
+    target.set(await this.#bucket.get(object.key, { position: number * CHUNK_BYTES + position, length: target.length }))
+  }
+
+  async #readFile({ path }: Chunk, target: Buffer, position: number): Promise<boolean> {
+    const file = await this.#ports.fileSystem.open(path, 'read')
+    try {
+      return (await file.read(target, position)) === target.length
+    } finally {
+      await file.close()
+    }
+  }
+
+  async #load(object: TierObject, number: number): Promise<Chunk> {
+    const name = nameOf(object, number)
+    const chunk = this.#chunks.get(name)
+    if (chunk !== undefined) {
+      this.#chunks.delete(name)
+      this.#chunks.set(name, chunk)
+      return chunk
+    }
+    const loading =
+      this.#loading.get(name) ??
+      this.#fetches.run(() => this.#fetch(object, number)).finally(() => this.#loading.delete(name))
+    this.#loading.set(name, loading)
+    return loading
+  }
+
+  async #fetch(object: TierObject, number: number): Promise<Chunk> {
+    const position = number * CHUNK_BYTES
+    const bytes = await this.#bucket.get(object.key, {
+      position,
+      length: Math.min(CHUNK_BYTES, object.recordBytes - position)
+    })
+    const path = join(this.#ports.cacheFolder, `${this.#files++}.chunk`)
+    this.#bytes += bytes.length
+    this.#makeRoom()
+    const isWritten = await this.#write(path, bytes).then(
+      () => true,
+      () => false
+    )
+    const chunk = { path, sizeBytes: bytes.length, unwritten: isWritten ? undefined : bytes, readers: 0 }
+    if (!isWritten) this.#unwritten++
+    this.#makeRoom()
+    this.#chunks.set(nameOf(object, number), chunk)
+    return chunk
+  }
+
+  async #write(path: string, bytes: Buffer): Promise<void> {
+    const { fileSystem, cacheFolder } = this.#ports
+    this.#emptied ??= fileSystem.removeFolder(cacheFolder).then(() => fileSystem.makeFolder(cacheFolder))
+    await this.#emptied.catch((error: unknown) => {
+      this.#emptied = undefined
+      throw error
+    })
+    const file = await fileSystem.open(path, 'create')
+    try {
+      await file.write([bytes], 0)
+    } finally {
+      await file.close()
+    }
+  }
+
+  /** A disk that takes no chunk gets back the room of all others. */
+  #makeRoom(): void {
+    for (const [name, chunk] of this.#chunks) {
+      if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return
+      if (chunk.readers === 0) this.#drop(name, chunk)
+    }
+  }
+
+  #drop(name: string, chunk: Chunk): void {
+    if (this.#chunks.get(name) !== chunk) return
+    this.#chunks.delete(name)
+    this.#bytes -= chunk.sizeBytes
+    if (chunk.unwritten !== undefined) this.#unwritten--
+    // The next start empties the folder.
+    this.#ports.fileSystem.remove(chunk.path).catch(() => {})
+  }
+}
+
+const chunkAt = (position: number): number => Math.floor(position / CHUNK_BYTES)
+const nameOf = ({ key }: TierObject, number: number): string => `${number}:${key}`
+
+function chunksOf({ recordBytes }: TierObject, position: number, length: number): number[] {
+  const end = Math.min(recordBytes, position + length)
+  if (end <= position) return []
+  return Array.from({ length: chunkAt(end - 1) - chunkAt(position) + 1 }, (_, index) => chunkAt(position) + index)
+}

@@ -1,0 +1,71 @@
+import { firstRecord, type TimestampedOffset } from '@gregor/log'
+import { batchesOf } from '@gregor/protocol'
+import type { Link } from '../core/chain.ts'
+import { type OpenObject, readObject } from './object-reader.ts'
+
+const READ_BYTES = 256 * 1024
+
+export type OpenLink = (link: Link) => Promise<OpenObject>
+
+/** The first record at or after a timestamp. */
+export async function findTimestamp(
+  chain: readonly Link[],
+  open: OpenLink,
+  timestampMs: number
+): Promise<TimestampedOffset | undefined> {
+  for (const link of chain) {
+    if (link.object.maxTimestampMs < timestampMs) continue
+    const opened = await open(link)
+    const entry = opened.footer.index.findLast(({ timestampBeforeMs }) => timestampBeforeMs < timestampMs)
+    for await (const { records, batch } of batchesIn(opened, link, entry?.baseOffset ?? 0)) {
+      if (batch.maxTimestamp < timestampMs) continue
+      const found = firstRecord(
+        records,
+        batch.position,
+        (timestamp, offset) => timestamp >= timestampMs && offset >= link.fromOffset
+      )
+      if (found !== undefined) return found
+    }
+  }
+  return undefined
+}
+
+/** The first record with the largest timestamp (KIP-734). */
+export async function findMaxTimestamp(chain: readonly Link[], open: OpenLink): Promise<TimestampedOffset | undefined> {
+  const byTime = chain.toSorted((left, right) => right.object.maxTimestampMs - left.object.maxTimestampMs)
+  let best: TimestampedOffset | undefined
+  for (const link of byTime) {
+    if (best !== undefined && link.object.maxTimestampMs <= best.timestampMs) break
+    // The largest of the object may lie before the log start.
+    const found = (await findTimestamp([link], open, link.object.maxTimestampMs)) ?? (await findMaxWithin(link, open))
+    if (found !== undefined && found.timestampMs > (best?.timestampMs ?? -1)) best = found
+  }
+  return best
+}
+
+async function findMaxWithin(link: Link, open: OpenLink): Promise<TimestampedOffset | undefined> {
+  let largest = -1
+  for await (const { records, batch } of batchesIn(await open(link), link, 0)) {
+    if (batch.baseOffset >= link.fromOffset) largest = Math.max(largest, batch.maxTimestamp)
+    else {
+      firstRecord(records, batch.position, (timestamp, offset) => {
+        if (offset >= link.fromOffset) largest = Math.max(largest, timestamp)
+        return false
+      })
+    }
+  }
+  return largest < 0 ? undefined : findTimestamp([link], open, largest)
+}
+
+async function* batchesIn(opened: OpenObject, link: Link, offset: number) {
+  for (let fromOffset = Math.max(offset, link.fromOffset); fromOffset < link.endOffset;) {
+    const { records, nextOffset } = await readObject(opened, {
+      fromOffset,
+      upTo: link.endOffset,
+      maxBytes: READ_BYTES,
+      minOneBatch: true
+    })
+    for (const batch of batchesOf(records)) yield { records, batch }
+    fromOffset = Math.max(nextOffset, fromOffset + 1)
+  }
+}

@@ -1,0 +1,49 @@
+import type { Bucket } from '../bucket.ts'
+import { decodeFooter, type Footer } from '../core/footer.ts'
+import type { TierObject } from '../core/object-keys.ts'
+
+/** Of footers as they are stored. That of a gibibyte of records has 0.4 MB, and takes about three times that in memory. */
+const BYTES_MAX = 16 * 1024 * 1024
+
+/** The footers of the objects that were read last. */
+export class Footers {
+  readonly #bucket: Pick<Bucket, 'get'>
+  /** The one that was used last is last. */
+  readonly #known = new Map<string, { readonly footer: Footer; readonly bytes: number }>()
+  readonly #loading = new Map<string, Promise<Footer>>()
+  #bytes = 0
+
+  constructor(bucket: Pick<Bucket, 'get'>) {
+    this.#bucket = bucket
+  }
+
+  get({ key }: TierObject): Footer | undefined {
+    const known = this.#known.get(key)
+    if (known === undefined) return undefined
+    this.#known.delete(key)
+    this.#known.set(key, known)
+    return known.footer
+  }
+
+  async load(object: TierObject): Promise<Footer> {
+    const { key } = object
+    const there = this.get(object) ?? this.#loading.get(key)
+    if (there !== undefined) return there
+    const loading = this.#fetch(object).finally(() => this.#loading.delete(key))
+    this.#loading.set(key, loading)
+    return loading
+  }
+
+  async #fetch({ key, recordBytes, sizeBytes }: TierObject): Promise<Footer> {
+    const bytes = sizeBytes - recordBytes
+    const footer = decodeFooter(await this.#bucket.get(key, { position: recordBytes, length: bytes }), key)
+    for (const [oldest, known] of this.#known) {
+      if (this.#bytes + bytes <= BYTES_MAX) break
+      this.#known.delete(oldest)
+      this.#bytes -= known.bytes
+    }
+    this.#known.set(key, { footer, bytes })
+    this.#bytes += bytes
+    return footer
+  }
+}

@@ -1,0 +1,87 @@
+import type { Timer } from '@gregor/base'
+import { isTiered, type PartitionLog } from '@gregor/log'
+import type { ColdRecordsOf } from '@gregor/replication'
+import type { TierPorts, TierSettings } from './ports.ts'
+import type { TierProblem, TierReport } from './reports.ts'
+import { TierServices } from './services.ts'
+import { TieredPartition } from './tiered-partition.ts'
+
+/** A bucket that fails does so for thousands of partitions. The log has one line in this time. */
+const WARNING_PAUSE_MS = 60_000
+
+/** Tiered storage on one broker (KIP-405): looks after the tiered partitions that it leads. */
+export class RemoteLogManager {
+  readonly #services: TierServices
+  /** All logs that this broker leads. A topic may get its tier at any time. */
+  readonly #led = new Map<PartitionLog, TieredPartition | undefined>()
+  #timer: Timer | undefined
+  #warnedMs: number | undefined
+
+  constructor(ports: TierPorts, settings: TierSettings) {
+    this.#services = new TierServices(ports, settings)
+    ports.metrics.onScrape(() => this.#services.meters.measure(this.reports(), this.#services.chunks.bytes))
+    this.#tickLater()
+  }
+
+  readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
+
+  /** The bucket is not asked before the next round or the first read of old records, so a failover does not wait for it. */
+  becomeLeader(log: PartitionLog): void {
+    this.resign(log)
+    this.#led.set(log, undefined)
+  }
+
+  resign(log: PartitionLog): void {
+    this.#led.get(log)?.close()
+    this.#led.delete(log)
+  }
+
+  /** To be called when configs of the broker or of topics have changed. */
+  configure(settings: TierSettings): void {
+    this.#services.configure(settings)
+    for (const [log, partition] of this.#led) {
+      if (isTiered(log.config)) continue
+      partition?.close()
+      this.#led.set(log, undefined)
+    }
+  }
+
+  reports(): TierReport[] {
+    return [...this.#led.keys()].flatMap((log) => this.#partitionOf(log)?.report() ?? [])
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+    for (const log of this.#led.keys()) this.resign(log)
+    this.#services.close()
+  }
+
+  #partitionOf(log: PartitionLog): TieredPartition | undefined {
+    if (!this.#led.has(log) || !isTiered(log.config)) return undefined
+    const partition =
+      this.#led.get(log) ?? new TieredPartition(this.#services, log, (problem) => this.#tell(log, problem))
+    this.#led.set(log, partition)
+    return partition
+  }
+
+  #tickLater(): void {
+    const { ports, settings } = this.#services
+    this.#timer = ports.scheduler.after(settings['remote.log.manager.task.interval.ms'], () => {
+      this.#tickLater()
+      for (const log of this.#led.keys()) this.#partitionOf(log)?.tick()
+    })
+  }
+
+  #tell({ identity: { topic, partition } }: PartitionLog, problem: TierProblem | undefined): void {
+    const { clock, logger } = this.#services.ports
+    const nowMs = clock.monotonicMs()
+    if (problem === undefined) {
+      if (this.#warnedMs === undefined || [...this.#led.values()].some((led) => led?.hasProblems === true)) return
+      this.#warnedMs = undefined
+      return logger.info({}, 'the bucket works again')
+    }
+    if (nowMs - (this.#warnedMs ?? -Infinity) < WARNING_PAUSE_MS) return
+    this.#warnedMs = nowMs
+    logger.warn({ partition: `${topic}-${partition}` }, `tiered storage cannot ${problem.activity}: ${problem.message}`)
+  }
+}

@@ -1,0 +1,59 @@
+import { Gate } from '@gregor/base'
+import type { Bucket } from './bucket.ts'
+import { TierMeters } from './metrics.ts'
+import type { TierPorts, TierSettings } from './ports.ts'
+import { RateLimit } from './rate-limit.ts'
+import { ChunkCache } from './read/chunk-cache.ts'
+import { Footers } from './read/footers.ts'
+
+/** Uploads of a broker at a time. */
+const UPLOADS_MAX = 4
+/** Partitions that list or delete objects at a time. */
+const CHORES_MAX = 8
+
+/** What the partitions of a broker share. */
+export class TierServices {
+  readonly ports: TierPorts
+  readonly meters: TierMeters
+  readonly footers: Footers
+  readonly chunks: ChunkCache
+  readonly uploads = new Gate(UPLOADS_MAX)
+  readonly chores = new Gate(CHORES_MAX)
+  readonly copyRate: RateLimit
+  readonly #fetchRate: RateLimit
+  #settings: TierSettings
+
+  constructor(ports: TierPorts, settings: TierSettings) {
+    this.ports = ports
+    this.meters = new TierMeters(ports.metrics)
+    this.copyRate = new RateLimit(ports)
+    this.#fetchRate = new RateLimit(ports)
+    const limited: Pick<Bucket, 'get'> = {
+      get: async (key, range) => {
+        await this.#fetchRate.take(range?.length ?? 0)
+        this.meters.fetchRequests.inc()
+        return ports.bucket.get(key, range)
+      }
+    }
+    this.footers = new Footers(limited)
+    this.chunks = new ChunkCache(ports, limited)
+    this.#settings = settings
+    this.configure(settings)
+  }
+
+  get settings(): TierSettings {
+    return this.#settings
+  }
+
+  configure(settings: TierSettings): void {
+    this.#settings = settings
+    this.copyRate.bytesPerSecond = settings['remote.log.manager.copy.max.bytes.per.second']
+    this.#fetchRate.bytesPerSecond = settings['remote.log.manager.fetch.max.bytes.per.second']
+    this.chunks.bytesMax = settings['remote.log.index.file.cache.total.size.bytes']
+  }
+
+  close(): void {
+    this.copyRate.stop()
+    this.#fetchRate.stop()
+  }
+}

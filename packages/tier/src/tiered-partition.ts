@@ -1,0 +1,210 @@
+import { asError, Offset } from '@gregor/base'
+import { isTiered, type LocalSegment, type PartitionLog } from '@gregor/log'
+import { Catalog } from './catalog.ts'
+import { nextUpload, onlyLocal, retainedFrom, type TwoTiers } from './core/tier-rules.ts'
+import { expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
+import { ColdReader, missingRecords } from './read/cold-reader.ts'
+import type { Activity, TierProblem, TierReport } from './reports.ts'
+import type { TierServices } from './services.ts'
+import { uploadSegment } from './upload/upload-segment.ts'
+
+/** An upload of an earlier leader, or one that seemed to fail, has arrived by then or never will. */
+const LATE_UPLOAD_MS = 15 * 60_000
+
+/** A tiered partition while this broker leads it: uploads its closed segments, and applies retention to both tiers. */
+export class TieredPartition {
+  readonly log: PartitionLog
+  readonly reader: ColdReader
+  readonly #services: TierServices
+  readonly #catalog: Catalog
+  readonly #closed = new AbortController()
+  readonly #problems = new Map<Activity, TierProblem>()
+  readonly #onProblem: (problem: TierProblem | undefined) => void
+  /** The local segments at the last look. */
+  #segments: readonly LocalSegment[] = []
+  #isRunning = false
+  #isDue = false
+  /** When the bucket may have objects that the catalog lacks, by the monotonic clock. */
+  #listAgainMs: number[] = []
+  #uploadedMs: number | undefined
+
+  /** `onProblem` is called when an activity has failed, or works again. */
+  constructor(services: TierServices, log: PartitionLog, onProblem: (problem: TierProblem | undefined) => void) {
+    this.log = log
+    this.#services = services
+    this.#onProblem = onProblem
+    this.#catalog = new Catalog(services.ports.bucket, services.footers, log)
+    const list = (): Promise<void> => this.#list()
+    this.reader = new ColdReader({
+      services,
+      log,
+      catalog: this.#catalog,
+      list,
+      onProblem: (error) => this.#note('read', error)
+    })
+    this.#listAgainMs.push(services.ports.clock.monotonicMs() + LATE_UPLOAD_MS)
+  }
+
+  get hasProblems(): boolean {
+    return this.#problems.size > 0
+  }
+
+  /** Does what is due. A round that is under way does it when its present upload is over. */
+  tick(): void {
+    this.#isDue = true
+    if (!this.#isRunning) void this.#run()
+  }
+
+  close(): void {
+    this.#closed.abort()
+  }
+
+  report(): TierReport {
+    const { log } = this
+    const catalog = this.#catalog
+    const { logStartOffset, localStartOffset, logEndOffset } = log
+    const tierEndOffset = catalog.isListed ? catalog.endOffset : Math.max(log.tierEndOffset, localStartOffset)
+    const waiting = onlyLocal({ segments: this.#segments, tierEndOffset }).filter(({ isClosed }) => isClosed)
+    const useless = catalog.isListed ? uselessObjects(this.#expiring) : []
+    const sum = (sizes: readonly number[]): number => sizes.reduce((total, bytes) => total + bytes, 0)
+    return {
+      ...log.identity,
+      logStartOffset,
+      localStartOffset,
+      tierEndOffset,
+      logEndOffset,
+      localBytes: log.sizeBytes,
+      remote: catalog.isListed
+        ? { objects: catalog.chain.length, bytes: sum(catalog.chain.map(({ object }) => object.recordBytes)) }
+        : undefined,
+      toUpload: { segments: waiting.length, bytes: sum(waiting.map(({ sizeBytes }) => sizeBytes)) },
+      toDelete: { segments: useless.length, bytes: sum(useless.map(({ recordBytes }) => recordBytes)) },
+      uploadedMs: this.#uploadedMs,
+      problems: [...this.#problems.values()]
+    }
+  }
+
+  get #expiring(): Parameters<typeof expireObjects>[0] {
+    return { services: this.#services, log: this.log, catalog: this.#catalog, signal: this.#closed.signal }
+  }
+
+  get #isOver(): boolean {
+    return this.#closed.signal.aborted || this.log.failure !== undefined || !isTiered(this.log.config)
+  }
+
+  async #run(): Promise<void> {
+    const { chores, uploads } = this.#services
+    this.#isRunning = true
+    let mayUpload = false
+    while (!this.#isOver && (this.#isDue || mayUpload)) {
+      if (this.#isDue) {
+        this.#isDue = false
+        mayUpload = (await this.#attempt('list', () => chores.run(() => this.#catchUp()))) === true
+        if (mayUpload) await this.#attempt('delete', () => chores.run(() => this.#expire()))
+      } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
+    }
+    this.#isRunning = false
+  }
+
+  /** Undefined = it has failed. */
+  async #attempt<Value>(activity: Activity, work: () => Promise<Value>): Promise<Value | undefined> {
+    try {
+      const value = await work()
+      this.#note(activity, undefined)
+      return value
+    } catch (error) {
+      if (!this.#isOver) this.#note(activity, asError(error))
+      return undefined
+    }
+  }
+
+  #note(activity: Activity, error: Error | undefined): void {
+    const before = this.#problems.get(activity)
+    if (error === undefined) return void (this.#problems.delete(activity) && this.#onProblem(undefined))
+    const problem = {
+      activity,
+      message: error.message,
+      sinceMs: before?.sinceMs ?? this.#services.ports.clock.wallMs()
+    }
+    this.#problems.set(activity, problem)
+    this.#onProblem(problem)
+  }
+
+  /** Resolves with whether the log has records. Nothing is deleted or uploaded before the tier is known (kafka#22661). */
+  async #catchUp(): Promise<boolean> {
+    const { log } = this
+    const catalog = this.#catalog
+    if (this.#isOver) return false
+    this.#segments = await log.tier.segments()
+    if (log.logEndOffset === 0) return false
+    const nowMs = this.#services.ports.clock.monotonicMs()
+    const hasGap = (): boolean => catalog.endOffset < log.localStartOffset
+    if (!catalog.isListed || hasGap() || this.#listAgainMs.some((atMs) => atMs <= nowMs)) {
+      await this.#list()
+      this.#listAgainMs = this.#listAgainMs.filter((atMs) => atMs > nowMs)
+    }
+    if (hasGap()) await skipDeleted(this.#expiring)
+    this.#tellEnd()
+    if (hasGap()) throw new Error(missingRecords(log, catalog, catalog.endOffset))
+    return true
+  }
+
+  async #list(): Promise<void> {
+    await this.#catalog.list()
+    this.#tellEnd()
+  }
+
+  /** From now on replicas may delete what the tier has. */
+  #tellEnd(): void {
+    if (!this.#isOver) this.log.tier.setTierEndOffset(Offset(Math.min(this.#catalog.endOffset, this.log.highWatermark)))
+  }
+
+  async #look(): Promise<TwoTiers> {
+    const { log } = this
+    this.#segments = await log.tier.segments()
+    const tierEndOffset = this.#catalog.endOffset
+    const chain = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
+    return {
+      config: log.config,
+      chain,
+      tierEndOffset,
+      segments: this.#segments,
+      nowMs: this.#services.ports.clock.wallMs()
+    }
+  }
+
+  async #expire(): Promise<void> {
+    const tiers = await this.#look()
+    if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
+  }
+
+  /** Resolves with whether there was a segment to upload. */
+  async #uploadNext(): Promise<boolean> {
+    const { log } = this
+    const { ports, meters, copyRate: rate } = this.#services
+    const tiers = await this.#look()
+    const segment = nextUpload(tiers, log.lastStableOffset)
+    if (segment === undefined || this.#isOver || tiers.tierEndOffset < log.localStartOffset) return false
+    const { copyRequests, copyBytes, copyErrors } = meters.of(log.identity.topic)
+    copyRequests.inc()
+    try {
+      const object = await uploadSegment(ports, {
+        log,
+        segment,
+        fromOffset: tiers.tierEndOffset,
+        rate,
+        signal: this.#closed.signal
+      })
+      this.#catalog.add(object)
+      copyBytes.inc(object.recordBytes)
+    } catch (error) {
+      if (!this.#isOver) copyErrors.inc()
+      const nowMs = ports.clock.monotonicMs()
+      this.#listAgainMs = [nowMs, nowMs + LATE_UPLOAD_MS]
+      throw error
+    }
+    this.#uploadedMs = ports.clock.wallMs()
+    this.#tellEnd()
+    return true
+  }
+}

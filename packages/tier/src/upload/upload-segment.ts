@@ -1,0 +1,126 @@
+import { Offset, type Timer } from '@gregor/base'
+import type { LocalSegment, PartitionLog, SegmentContent } from '@gregor/log'
+import { crc32c } from '@gregor/protocol'
+import { BucketError } from '../bucket.ts'
+import { encodeFooter } from '../core/footer.ts'
+import { objectKey, type TierObject } from '../core/object-keys.ts'
+import { DamagedBatchError, SegmentSurvey } from '../core/segment-survey.ts'
+import type { TierPorts } from '../ports.ts'
+import type { RateLimit } from '../rate-limit.ts'
+
+export interface Upload {
+  readonly log: PartitionLog
+  readonly segment: LocalSegment
+  /** The tier has the records below it. */
+  readonly fromOffset: number
+  readonly rate: RateLimit
+  readonly signal: AbortSignal
+}
+
+/** All the memory of an upload, besides its footer. */
+const CHUNK_BYTES = 1024 * 1024
+/** An upload that takes no chunk for so long is given up, whatever the reason. Otherwise the disks would fill in silence (aiven#820). */
+const STALL_MS = 120_000
+
+/** Writes a closed segment to the bucket as one object. It reads the file twice: the checksum has to be sent first. */
+export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<TierObject> {
+  const { log, segment, fromOffset } = upload
+  const content = await log.tier.contentOf(segment.baseOffset)
+  const buffer = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, content.sizeBytes))
+  const survey = await surveySegment(upload, content, buffer)
+  const { index, startPosition = content.sizeBytes } = survey
+  const { endOffset } = content
+  const baseOffset = Math.min(fromOffset, index[0]?.baseOffset ?? fromOffset)
+  const footer = encodeFooter({
+    ...content,
+    index,
+    aborted: await log.tier.abortedBetween(Offset(baseOffset), endOffset)
+  })
+  const facts = {
+    baseOffset,
+    endOffset,
+    lastEpoch: log.epochForOffset(Offset(endOffset - 1)),
+    maxTimestampMs: survey.maxTimestampMs >= 0 ? survey.maxTimestampMs : segment.createdMs,
+    recordBytes: content.sizeBytes - startPosition
+  }
+  const key = objectKey(log.identity, facts, Buffer.from(ports.random.bytes(8)).toString('hex'))
+  const sizeBytes = facts.recordBytes + footer.length
+  await watched(ports, upload.signal, (signal, watch) => {
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      for (let position = startPosition; position < content.sizeBytes; position += buffer.length) {
+        const chunk = buffer.subarray(0, Math.min(buffer.length, content.sizeBytes - position))
+        await watch.excuse(upload.rate.take(chunk.length))
+        signal.throwIfAborted()
+        await content.read(chunk, position)
+        yield chunk
+      }
+      yield footer
+    }
+    return ports.bucket.put(key, { sizeBytes, crc32c: crc32c(footer, survey.crc32c), chunks }, { signal })
+  })
+  return { ...facts, key, sizeBytes }
+}
+
+async function surveySegment(
+  { log, segment, fromOffset, signal }: Upload,
+  content: SegmentContent,
+  buffer: Buffer
+): Promise<SegmentSurvey> {
+  const survey = new SegmentSurvey(segment.baseOffset, fromOffset)
+  try {
+    while (survey.position < content.sizeBytes) {
+      signal.throwIfAborted()
+      const chunk = buffer.subarray(0, Math.min(buffer.length, content.sizeBytes - survey.position))
+      await content.read(chunk, survey.position)
+      survey.take(chunk, survey.position + chunk.length === content.sizeBytes)
+    }
+  } catch (error) {
+    if (error instanceof DamagedBatchError) {
+      // The log finds it too, and leaves the partition to a sound replica.
+      const from = Offset(Math.max(error.offset, log.localStartOffset))
+      await log.read(from, { maxBytes: CHUNK_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
+    }
+    throw error
+  }
+  return survey
+}
+
+interface Watch {
+  /** This wait is no stall, and the time begins anew after it. */
+  excuse(wait: Promise<void>): Promise<void>
+}
+
+/** Ends `work` when it stalls or `outer` is aborted, even if it does not heed its signal. */
+async function watched(
+  { scheduler }: TierPorts,
+  outer: AbortSignal,
+  work: (signal: AbortSignal, watch: Watch) => Promise<void>
+): Promise<void> {
+  outer.throwIfAborted()
+  const own = new AbortController()
+  const end = (): void => own.abort(outer.reason)
+  let timer: Timer | undefined
+  const begin = (): void => {
+    if (own.signal.aborted) return
+    const stall = (): void =>
+      own.abort(new BucketError('unavailable', `an upload made no progress for ${STALL_MS / 1000} s`))
+    timer = scheduler.after(STALL_MS, stall)
+  }
+  const aborted = new Promise<never>((_, reject) =>
+    own.signal.addEventListener('abort', () => reject(own.signal.reason))
+  )
+  outer.addEventListener('abort', end)
+  begin()
+  try {
+    const excuse = async (wait: Promise<void>): Promise<void> => {
+      timer?.cancel()
+      await wait
+      begin()
+    }
+    await Promise.race([work(own.signal, { excuse }), aborted])
+  } finally {
+    outer.removeEventListener('abort', end)
+    timer?.cancel()
+    own.abort()
+  }
+}
