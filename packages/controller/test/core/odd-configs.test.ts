@@ -198,8 +198,8 @@ describe('odd values of other resources', () => {
     [BROKER, '1', 'num.io.threads', '9', '9'],
     [BROKER, '1', 'unclean.leader.election.enable', 'TRUE', 'true'],
     [BROKER, '1', 'remote.log.reader.threads', '10', '10'],
-    // Kafka takes both: the first does nothing without tiered storage, the second nowhere.
-    [BROKER, '1', 'remote.log.reader.threads', '11', INVALID_CONFIG],
+    [BROKER, '1', 'remote.log.reader.threads', '11', '11'],
+    // Kafka takes it, without any effect.
     [BROKER, '1', 'nonsense', '5', INVALID_CONFIG],
     [GROUP, 'g', 'consumer.session.timeout.ms', '50000', '50000'],
     [GROUP, 'g', 'consumer.session.timeout.ms', '44999', INVALID_CONFIG],

@@ -20,6 +20,7 @@ import { type PeerListener, peerWarnings } from './peer-listener.ts'
 import { refuseForeignClasses, securityWarnings } from './listener-security.ts'
 import { readSaslConfig, type SaslConfig } from './sasl-config.ts'
 import { readSecurityProtocols } from './security-protocols.ts'
+import { checkTierConfig } from './tier-config.ts'
 import type { VariableSources } from './variables.ts'
 
 /** The settings that a node needs to start: the config file, with the relations between its keys checked. */
@@ -76,13 +77,14 @@ export function nodeConfigFrom(place: string, settings: Iterable<readonly [strin
 }
 
 /** Checks the relations between the keys. Throws a ConfigFileError that lists everything that is wrong. */
-export function toNodeConfig({ config, problem, ...found }: ConfigFile, sources: VariableSources): NodeConfig {
+export function toNodeConfig({ problem, ...found }: ConfigFile, sources: VariableSources): NodeConfig {
   const warnings = [...found.warnings]
-  const { values } = config
   const problems: FileProblem[] = [...found.problems]
   const bad = new Set(problems.map(({ key }) => key))
   // Reports an invalid value once, and not its consequences.
   const refuse = (key: string, message: string) => void (bad.has(key) || problems.push(problem(key, message)))
+  const config = checkTierConfig(found.config, { refuse, warn: (message) => void warnings.push(message) })
+  const { values } = config
 
   const nodeId = values['node.id'] === -1 ? values['broker.id'] : values['node.id']
   if (nodeId < 0) refuse('node.id', 'is required: a different whole number for each node, as in node.id=1')

@@ -40,6 +40,7 @@ import { type HttpParts, LazyHttp } from './lazy-http.ts'
 import { logDirsOf } from './log-dirs-of.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { markerPorts } from './marker-ports.ts'
+import type { NodeTier } from './node-tier.ts'
 import { type DescriptorPlan, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
 import { topicSettings } from './topic-settings.ts'
 
@@ -62,6 +63,8 @@ export interface RunningNode {
   readonly shareStates: ShareStates
   readonly logs: LogManager
   readonly shares: KafkaBroker['shares']
+  /** Undefined = this node has no bucket. */
+  readonly tier: NodeTier | undefined
   /** What HTTP routes get of this node. The first call loads their code. */
   readonly http: LazyHttp['node']
   readonly serveHttp: LazyHttp['serve']
@@ -195,6 +198,7 @@ class Node {
   #shareStates: ShareStateClient | undefined
   #brokerRequests: BrokerRequests | undefined
   #broker: KafkaBroker | undefined
+  #tier: NodeTier | undefined
   #opening = false
   #serving = false
   #settledIndex = 0
@@ -249,7 +253,7 @@ class Node {
 
   get parts(): Pick<
     RunningNode,
-    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'shares' | 'http' | 'serveHttp'
+    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'shares' | 'tier' | 'http' | 'serveHttp'
   > {
     return {
       controller: this.#controller!,
@@ -258,6 +262,7 @@ class Node {
       transactions: this.#transactions!,
       shareStates: this.#shareStates!,
       shares: this.#broker!.shares,
+      tier: this.#tier,
       http: this.#http.node,
       serveHttp: this.#http.serve
     }
@@ -304,6 +309,7 @@ class Node {
     this.#transactions?.close()
     this.#shareStates?.close()
     this.#shareCoordinator?.close()
+    this.#tier?.close()
     await this.#replicas?.shutdown()
     this.#brokerPeers?.close()
     logger.info({}, 'shutdown: leaving the quorum')
@@ -337,6 +343,7 @@ class Node {
     const memory = createBrokerMemory(memoryPlan)
     const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
     const settingsOf = topicSettings({ image, nodeId, config })
+    const openTier = values['remote.log.storage.system.enable'] ? platform.openTier : undefined
     const replicas = new ReplicaManager({
       ...platformFor(platform, 'replication'),
       self: { brokerId: nodeId, brokerEpoch: () => controller.lifecycle.brokerEpoch },
@@ -347,10 +354,18 @@ class Node {
       openFollowStream: (leader) => brokerPeers.connect(leader).follow(),
       detector,
       prepareBatch,
+      coldRecordsOf: openTier && ((log) => this.#tier!.coldRecordsOf(log)),
       reportPeerDown: (peer) => this.#peerLost(peer),
       onSettled: () => controller.lifecycle.applied(),
       config: values,
       limits: { streamsWindowBytes: memoryPlan.replication }
+    })
+    this.#tier = openTier?.({
+      config: this.#config,
+      platform: platformFor(platform, 'tier'),
+      image,
+      logs: this.#logs,
+      replicas
     })
     const brokers = new BrokerRequests({
       nodeId,
@@ -538,6 +553,7 @@ class Node {
   #applied(delta: MetadataDelta): void {
     if (this.#config.roles.broker) this.#replicas!.apply(delta)
     if (delta.configs.some(({ type }) => type === ConfigResourceType.broker)) this.#configure()
+    this.#tier?.apply(delta)
     notifyGroups(this.#groups!, delta)
     this.#transactions!.onMetadata()
     if (delta.removedTopics.length > 0) this.#shareCoordinator!.onTopicsDeleted()

@@ -6,6 +6,7 @@ import type { FolderLocks, FolderSurvey, OpenCompactionPass } from '@gregor/log'
 import type { PrepareBatch } from '@gregor/replication'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
+import type { NodeTier, TierParts } from './node-tier.ts'
 
 /** Everything outside of the process that a node uses. The daemon provides adapters, the simulator its own implementation. */
 export interface Platform {
@@ -44,6 +45,8 @@ export interface Platform {
   readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
   /** Checks records for topics that demand registered schemas. A platform without a schema registry takes all records. */
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
+  /** Opens the bucket, and tiered storage on it. It is called only with `remote.log.storage.system.enable=true`. */
+  readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
   /** For tests that answer requests of clients in another way. */
   readonly interceptRequests?: InterceptRequests
 }

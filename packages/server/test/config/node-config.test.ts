@@ -312,10 +312,10 @@ controller.listener.names=CONTROLLER
   })
 
   test('a key for what is not supported yet warns, unless it is at its default', () => {
-    const text = `${combined}remote.log.storage.system.enable=true\nssl.client.auth=none\nssl.keystore.location=\n`
+    const text = `${combined}transaction.two.phase.commit.enable=true\nssl.client.auth=none\nssl.keystore.location=\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringMatching(
-        /^f:8: remote\.log\.storage\.system\.enable is ignored: tiered storage is not supported yet/
+        /^f:8: transaction\.two\.phase\.commit\.enable is ignored: two-phase commit is not supported yet/
       )
     ])
   })

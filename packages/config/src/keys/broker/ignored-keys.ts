@@ -148,6 +148,37 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['log.cleaner.io.buffer.size', 'int', 524_288, { min: 0, dynamic: true }],
     ['log.cleaner.io.buffer.load.factor', 'double', 0.9, { dynamic: true }]
   ]),
+  ...group('Gregor speaks S3 itself (gregor.tier.bucket), and the bucket is its own list of segments.', [
+    ['remote.log.metadata.custom.metadata.max.bytes', 'int', 128],
+    [
+      'remote.log.metadata.manager.class.name',
+      'string',
+      'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
+    ],
+    ['remote.log.metadata.manager.class.path', 'string', undefined],
+    ['remote.log.metadata.manager.impl.prefix', 'string', 'rlmm.config.'],
+    ['remote.log.metadata.manager.listener.name', 'string', undefined],
+    ['remote.log.storage.manager.class.name', 'string', undefined],
+    ['remote.log.storage.manager.class.path', 'string', undefined],
+    ['remote.log.storage.manager.impl.prefix', 'string', 'rsm.config.']
+  ]),
+  ...group('transfers to and from the bucket need no threads, and their number at a time is fixed.', [
+    ['remote.log.manager.copier.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
+    ['remote.log.manager.expiration.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
+    ['remote.log.manager.follower.thread.pool.size', 'int', 2, { min: 1, dynamic: true }],
+    ['remote.log.manager.thread.pool.size', 'int', 2],
+    ['remote.log.reader.max.pending.tasks', 'int', 100],
+    ['remote.log.reader.threads', 'int', 10, { min: 1, dynamic: true }]
+  ]),
+  ...group('the rates to and from the bucket hold at every moment, not for the mean of several windows.', [
+    ['remote.log.manager.copy.quota.window.num', 'int', 11],
+    ['remote.log.manager.copy.quota.window.size.seconds', 'int', 1],
+    ['remote.log.manager.fetch.quota.window.num', 'int', 11],
+    ['remote.log.manager.fetch.quota.window.size.seconds', 'int', 1]
+  ]),
+  ...group('a new replica always begins after what the bucket has.', [
+    ['follower.fetch.last.tiered.offset.enable', 'boolean', false, { dynamic: true }]
+  ]),
   ...group('work on logs starts when it is needed, and failures are reported at once.', [
     ['log.initial.task.delay.ms', 'long', 30_000],
     ['log.dir.failure.timeout.ms', 'long', 30_000]

@@ -1,4 +1,4 @@
-import { configKeys, intKey, longKey } from '../../config-key.ts'
+import { booleanKey, configKeys, intKey, longKey, optional, passwordKey, stringKey } from '../../config-key.ts'
 
 const defaultOf = (topicKey: string, defaultValue: number, min: number): ReturnType<typeof longKey> =>
   longKey({ defaultValue, min, dynamic: true, doc: `The default of the topic config ${topicKey}.` })
@@ -7,6 +7,67 @@ const rate = (doc: string): ReturnType<typeof longKey> => longKey({ defaultValue
 
 /** Tiered storage (KIP-405). */
 export const tierKeys = configKeys({
+  'remote.log.storage.system.enable': booleanKey({
+    defaultValue: false,
+    doc: 'Lets topics keep old segments in the bucket that gregor.tier.bucket names. Set it on all nodes, controllers included.'
+  }),
+  'gregor.tier.bucket': optional(
+    stringKey({
+      defaultValue: '',
+      own: true,
+      form: { pattern: /^\w[\w.-]*$/, words: 'the name of a bucket, without s3:// or a path' },
+      doc: 'The bucket for old segments, in S3 or a store that speaks its protocol. It must exist.'
+    })
+  ),
+  'gregor.tier.endpoint': optional(
+    stringKey({
+      defaultValue: '',
+      own: true,
+      form: {
+        pattern: /^https?:\/\/[^\s/?#@]+\/?$/,
+        words: 'a URL without a path, as in https://s3.eu-west-1.amazonaws.com'
+      },
+      doc: 'The URL of the store, without the bucket, as in https://s3.eu-west-1.amazonaws.com or http://localhost:8333.'
+    })
+  ),
+  'gregor.tier.region': optional(
+    stringKey({
+      defaultValue: '',
+      own: true,
+      form: { pattern: /^[\w-]+$/, words: 'the name of a region, as in eu-west-1' },
+      doc: 'The region for which requests are signed. Default: the one in the name of an endpoint of AWS, else us-east-1.'
+    })
+  ),
+  'gregor.tier.prefix': stringKey({
+    defaultValue: '',
+    own: true,
+    doc: 'The folder of this cluster in the bucket. Clusters that share a bucket need one each.'
+  }),
+  'gregor.tier.path.style': optional(
+    booleanKey({
+      defaultValue: true,
+      own: true,
+      doc: 'Whether the bucket is named in the path of URLs, and not before the host. Default: true, except at AWS.'
+    })
+  ),
+  'gregor.tier.credentials': stringKey({
+    defaultValue: 'keys',
+    own: true,
+    allowed: ['keys', 'web-identity', 'container', 'instance'],
+    doc: 'Where the credentials for the bucket come from. keys: gregor.tier.access.key.id, else AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment. The others are roles of AWS: web-identity for a service account of Kubernetes, container for ECS and EKS Pod Identity, instance for EC2.'
+  }),
+  'gregor.tier.access.key.id': optional(
+    stringKey({ defaultValue: '', own: true, doc: 'The access key for the bucket.' })
+  ),
+  'gregor.tier.secret.access.key': optional(
+    passwordKey({ defaultValue: '', own: true, doc: 'The secret of gregor.tier.access.key.id.' })
+  ),
+  'gregor.tier.timeout.ms': intKey({
+    defaultValue: 20_000,
+    min: 100,
+    own: true,
+    doc: 'How long a request to the bucket may make no progress before it is tried again.'
+  }),
   'remote.log.manager.task.interval.ms': longKey({
     defaultValue: 30_000,
     min: 1,

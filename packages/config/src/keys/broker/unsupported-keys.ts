@@ -27,32 +27,6 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
     ['replication.quota.window.num', 'int', 11],
     ['replication.quota.window.size.seconds', 'int', 1]
   ]),
-  ...group('tiered storage is not supported yet. Use log dirs that are large enough for the retention.', [
-    ['follower.fetch.last.tiered.offset.enable', 'boolean', false, { dynamic: true }],
-    ['remote.log.manager.copier.thread.pool.size', 'int', 10, { dynamic: true }],
-    ['remote.log.manager.copy.quota.window.num', 'int', 11],
-    ['remote.log.manager.copy.quota.window.size.seconds', 'int', 1],
-    ['remote.log.manager.expiration.thread.pool.size', 'int', 10, { dynamic: true }],
-    ['remote.log.manager.fetch.quota.window.num', 'int', 11],
-    ['remote.log.manager.fetch.quota.window.size.seconds', 'int', 1],
-    ['remote.log.manager.follower.thread.pool.size', 'int', 2, { dynamic: true }],
-    ['remote.log.manager.thread.pool.size', 'int', 2],
-    ['remote.log.metadata.custom.metadata.max.bytes', 'int', 128],
-    [
-      'remote.log.metadata.manager.class.name',
-      'string',
-      'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
-    ],
-    ['remote.log.metadata.manager.class.path', 'string', undefined],
-    ['remote.log.metadata.manager.impl.prefix', 'string', 'rlmm.config.'],
-    ['remote.log.metadata.manager.listener.name', 'string', undefined],
-    ['remote.log.reader.max.pending.tasks', 'int', 100],
-    ['remote.log.reader.threads', 'int', 10, { dynamic: true }],
-    ['remote.log.storage.manager.class.name', 'string', undefined],
-    ['remote.log.storage.manager.class.path', 'string', undefined],
-    ['remote.log.storage.manager.impl.prefix', 'string', 'rsm.config.'],
-    ['remote.log.storage.system.enable', 'boolean', false]
-  ]),
   ...group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
     ['group.streams.assignment.interval.ms', 'int', 1_000, { dynamic: true }],
     ['group.streams.assignors', 'list', ['sticky']],

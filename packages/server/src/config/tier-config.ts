@@ -1,0 +1,51 @@
+import type { BrokerConfig } from '@gregor/config'
+
+const ENABLE = 'remote.log.storage.system.enable'
+const BUCKET = 'gregor.tier.bucket'
+const ENDPOINT = 'gregor.tier.endpoint'
+const KEY_ID = 'gregor.tier.access.key.id'
+const SECRET = 'gregor.tier.secret.access.key'
+const SOURCE = 'gregor.tier.credentials'
+
+interface Findings {
+  readonly refuse: (key: string, message: string) => void
+  readonly warn: (message: string) => void
+}
+
+/** Checks the keys of the bucket. A file that is Kafka's and names none still starts: the config that is returned has the tier off. */
+export function checkTierConfig(config: BrokerConfig, findings: Findings): BrokerConfig {
+  const { values, explicit } = config
+  const own = [...explicit.keys()].find((key) => key.startsWith('gregor.tier.'))
+  if (!values[ENABLE]) {
+    if (own !== undefined) findings.warn(`${own} has no effect without ${ENABLE}=true`)
+    return config
+  }
+  if (own === undefined) {
+    findings.warn(
+      `${ENABLE} is ignored without ${BUCKET} and ${ENDPOINT}: Gregor speaks S3 itself, and loads no plug-in`
+    )
+    return { values: { ...values, [ENABLE]: false }, explicit: new Map([...explicit, [ENABLE, 'false']]) }
+  }
+  checkPlace(config, findings)
+  checkCredentials(config, findings)
+  return config
+}
+
+function checkPlace({ values }: BrokerConfig, { refuse }: Findings): void {
+  const endpoint = values[ENDPOINT]
+  if (values[BUCKET] === undefined) refuse(BUCKET, `is required with ${ENABLE}=true: the name of a bucket that exists`)
+  if (endpoint === undefined || !URL.canParse(endpoint)) {
+    refuse(ENDPOINT, 'is required: the URL of the store, as in https://s3.eu-west-1.amazonaws.com')
+  }
+  // URLs cannot name such keys.
+  if (/(?:^|\/)\.\.?(?:\/|$)/.test(values['gregor.tier.prefix'])) {
+    refuse('gregor.tier.prefix', 'must not have . or .. between its slashes')
+  }
+}
+
+function checkCredentials({ values }: BrokerConfig, { refuse }: Findings): void {
+  const [hasId, hasSecret] = [values[KEY_ID] !== undefined, values[SECRET] !== undefined]
+  if (hasId !== hasSecret) refuse(hasId ? SECRET : KEY_ID, `is required with ${hasId ? KEY_ID : SECRET}`)
+  else if (hasId && values[SOURCE] !== 'keys')
+    refuse(KEY_ID, `has no effect with ${SOURCE}=${values[SOURCE]}: remove one`)
+}

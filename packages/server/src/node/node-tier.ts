@@ -1,0 +1,112 @@
+import { join } from 'node:path'
+import { asError, type Timer } from '@gregor/base'
+import { brokerValues } from '@gregor/config'
+import type { LogManager, PartitionLog } from '@gregor/log'
+import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
+import type { ColdRecordsOf, LeadershipEvent, Replicas } from '@gregor/replication'
+import { type Bucket, ClusterPrefix, RemoteLogManager, type TierReport } from '@gregor/tier'
+import type { NodeConfig } from '../config/node-config.ts'
+import type { Platform } from './platform.ts'
+
+export interface TierParts {
+  readonly config: NodeConfig
+  readonly platform: Platform
+  readonly image: MetadataImage
+  readonly logs: LogManager
+  readonly replicas: Replicas
+}
+
+/** Kafka's name for it. */
+const CACHE_FOLDER = 'remote-log-index-cache'
+const CLAIM_PAUSE_MS_MIN = 1000
+const CLAIM_PAUSE_MS_MAX = 60_000
+
+/** Tiered storage on a node that has a bucket. Other nodes do not load this file. */
+export class NodeTier {
+  /** Its `bucket` is the cluster's part. */
+  readonly prefix: ClusterPrefix
+  readonly #parts: TierParts
+  /** Undefined on a node that is only a controller. */
+  readonly #manager: RemoteLogManager | undefined
+  /** The log manager may have forgotten a log when its leadership ends. */
+  readonly #led = new Map<string, PartitionLog>()
+  #claimProblem: string | undefined
+  #claimTimer: Timer | undefined
+  #isClosed = false
+
+  /** `bucket` is the whole one. */
+  constructor(bucket: Bucket, parts: TierParts) {
+    const { config, platform, image, logs, replicas } = parts
+    this.#parts = parts
+    this.prefix = new ClusterPrefix({
+      bucket,
+      prefix: config.values['gregor.tier.prefix'],
+      clock: platform.clock,
+      clusterId: () => image.clusterId
+    })
+    if (!config.roles.broker) return
+    const logDir = logs.paths.find((path) => !logs.offlineDirs.includes(path)) ?? config.metadataDir
+    this.#manager = new RemoteLogManager(
+      {
+        ...platform,
+        bucket: this.prefix.bucket,
+        cacheFolder: join(logDir, CACHE_FOLDER),
+        deleteRecords: replicas.deleteRecords
+      },
+      config.values
+    )
+    replicas.onLeadership((event) => this.#noteLeadership(event))
+  }
+
+  readonly coldRecordsOf: ColdRecordsOf = (log) => this.#manager?.coldRecordsOf(log)
+
+  /** Of the tiered partitions that this node leads. */
+  reports(): TierReport[] {
+    return this.#manager?.reports() ?? []
+  }
+
+  /** Why this node could not use the bucket since its start, with what to do. */
+  get claimProblem(): string | undefined {
+    return this.#claimProblem
+  }
+
+  apply({ configs, clusterIdSet }: MetadataDelta): void {
+    const { config, image } = this.#parts
+    if (configs.length > 0) this.#manager?.configure(brokerValues(image, config.nodeId, config.broker))
+    if (clusterIdSet) void this.#claim(CLAIM_PAUSE_MS_MIN)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#claimTimer?.cancel()
+    this.#manager?.close()
+  }
+
+  #noteLeadership({ topicId, partition, leading }: LeadershipEvent): void {
+    const name = `${topicId}/${partition}`
+    const before = this.#led.get(name)
+    if (before !== undefined) this.#manager!.resign(before)
+    this.#led.delete(name)
+    const log = leading && !this.#isClosed ? this.#parts.logs.get(topicId, partition) : undefined
+    if (log === undefined) return
+    this.#led.set(name, log)
+    this.#manager!.becomeLeader(log)
+  }
+
+  /** Nothing waits for it. It shows a wrong config at the start, and not at the first upload. */
+  async #claim(pauseMs: number): Promise<void> {
+    const { logger, scheduler } = this.#parts.platform
+    try {
+      const root = await this.prefix.claim()
+      this.#claimProblem = undefined
+      logger.info({ bucket: this.#parts.config.values['gregor.tier.bucket'], root }, 'the bucket is ready')
+    } catch (error) {
+      if (this.#isClosed) return
+      const { message } = asError(error)
+      if (message !== this.#claimProblem) logger.warn({}, `tiered storage cannot use the bucket: ${message}`)
+      this.#claimProblem = message
+      this.#claimTimer?.cancel()
+      this.#claimTimer = scheduler.after(pauseMs, () => void this.#claim(Math.min(2 * pauseMs, CLAIM_PAUSE_MS_MAX)))
+    }
+  }
+}
