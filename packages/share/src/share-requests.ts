@@ -8,7 +8,7 @@ import { refusalWhileOff, type SharePartitionManager } from './share-partition-m
 import { nameOf, type ShareSession, type TopicPartition } from './share-session.ts'
 import { type Member, SessionEpoch } from './share-sessions.ts'
 
-export interface RequestedPartition extends TopicPartition {
+interface RequestedPartition extends TopicPartition {
   readonly acknowledgementBatches: readonly AcknowledgementBatch[]
 }
 

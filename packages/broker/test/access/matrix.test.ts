@@ -56,6 +56,7 @@ async function ask(
   harness.controller.answers.set(api.key, sampleMessage(response, version, topicId))
   await new Promise(setImmediate)
   prepare(harness)
+  one.before?.(harness)
   const effects = () => {
     const { replicas, controller, cluster } = harness
     return (

@@ -1,8 +1,10 @@
 // What each API needs: Kafka's rules, written down once more beside the table that the broker enforces.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { cluster, delegationToken, group, type Right, topic, transactionalId, user } from '../../src/access/rights.ts'
+import { featureRecord, shareVersion } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import { neededAccess } from '../../src/handlers/all.ts'
+import type { Harness } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 import type { Message } from '../support/sample-message.ts'
 
@@ -12,6 +14,8 @@ export interface Case {
   readonly needs: readonly (Right | readonly Right[])[]
   /** Changes the sample request. */
   readonly ask?: (message: Message) => Message
+  /** What must be there for the request to come as far as its topics. */
+  readonly before?: (harness: Harness) => void
   readonly versions?: { readonly min?: number; readonly max?: number }
 }
 
@@ -54,6 +58,25 @@ const ownedBy = (name: string) => (message: Message) => ({
   ownerPrincipalName: name
 })
 const keyType = (type: number) => (message: Message) => ({ ...message, keyType: type })
+
+const inShareSession: readonly Case[] = [
+  {
+    needs: [group.read, topic.read],
+    before: ({ cluster: metadata, shares }) => {
+      metadata.replay([featureRecord(shareVersion, 2)])
+      const holder = { memberId: 'm', clientId: '', host: '' }
+      shares.sessions.open({ groupId: 'g', holder, onGone: () => () => {} }, 1)
+    },
+    ask: (message) => ({
+      ...message,
+      groupId: 'g',
+      memberId: 'm',
+      shareSessionEpoch: 1,
+      shareAcquireMode: 0,
+      isRenewAck: false
+    })
+  }
+]
 
 const matrix: Readonly<Record<string, readonly Case[]>> = {
   Produce: [{ needs: [topic.write] }, { needs: [transactionalId.write, topic.write], ask: withTransaction }],
@@ -139,6 +162,8 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
     { needs: [group.read, topic.describe], ask: (message) => ({ ...message, subscribedTopicNames: ['flights'] }) }
   ],
   ShareGroupDescribe: only(group.describe),
+  ShareFetch: inShareSession,
+  ShareAcknowledge: inShareSession,
   DescribeShareGroupOffsets: only(group.describe, topic.describe),
   AlterShareGroupOffsets: only(group.read, topic.read),
   DeleteShareGroupOffsets: only(group.delete, topic.read),

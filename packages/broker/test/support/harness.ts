@@ -62,6 +62,7 @@ export class Harness {
   readonly transactions: TransactionCoordinator
   readonly brokers: FakeBrokers
   readonly ports: BrokerPorts
+  readonly shares: ReturnType<typeof createShares>
   logDirs: LogDirDescription[] = []
   /** Moves of replicas that were asked for, and error codes for some of them. */
   readonly moves: string[] = []
@@ -173,6 +174,7 @@ export class Harness {
     this.quotas = quotas
     const audit = new AuditLog({ ...ports, clock: this.time })
     const shares = createShares({ nodeId: BrokerId(1), config, ports })
+    this.shares = shares
     this.registry = createApiRegistry({ nodeId: BrokerId(1), config, ports, unreachableBrokers, quotas, audit, shares })
     const settings = liveSettings({ nodeId: BrokerId(1), config, metadata: this.cluster })
     const accessPorts = { ...ports, settings }

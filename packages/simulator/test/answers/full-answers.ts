@@ -1,6 +1,7 @@
 // For every API a request whose answer is full. Fields that a version lacks are cut off before it is sent.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
+import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { type FullCluster, type Producer, laterRecordMs } from './full-cluster.ts'
 import type { Message } from './message-fields.ts'
 
@@ -39,6 +40,18 @@ const newClaim = async (full: FullCluster, broker: number) =>
 const configs = (more: Message) => ({
   resources: [{ resourceType: 2, resourceName: name, configs: [{ name: 'retention.ms', value: '-1', ...more }] }],
   validateOnly: false
+})
+
+const firstShareFetch = async (full: FullCluster, broker: number) => ({
+  groupId: await full.placeShareGroup(await full.keyOf(broker, 0)),
+  memberId: 'worker',
+  shareSessionEpoch: 0,
+  maxWaitMs: 1000,
+  minBytes: 1,
+  maxRecords: 10,
+  batchSize: 10,
+  topics: [{ topicId: full.topicId, partitions: [{ partitionIndex: partition, acknowledgementBatches: [] }] }],
+  forgottenTopicsData: []
 })
 
 export const questions: Readonly<Record<string, Question>> = {
@@ -421,6 +434,18 @@ export const questions: Readonly<Record<string, Question>> = {
     })
   },
   ShareGroupDescribe: { ask: () => ({ groupIds: ['workers'], includeAuthorizedOperations: true }) },
+  ShareFetch: {
+    ask: (full, _, broker) => firstShareFetch(full, broker)
+  },
+  ShareAcknowledge: {
+    ask: async (full, _, broker) => {
+      const fetch = await firstShareFetch(full, broker)
+      await full.links.get(broker)!.request(ShareFetchApi, 1, fetch)
+      const acknowledgementBatches = [{ firstOffset: 1, lastOffset: 1, acknowledgeTypes: [1] }]
+      const topics = [{ topicId: full.topicId, partitions: [{ partitionIndex: partition, acknowledgementBatches }] }]
+      return { ...fetch, shareSessionEpoch: 1, topics }
+    }
+  },
   DescribeShareGroupOffsets: {
     ask: () => ({ groups: [{ groupId: 'workers', topics: null }] }),
     // No leader has read the state.

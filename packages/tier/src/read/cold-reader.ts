@@ -154,7 +154,8 @@ export class ColdReader implements ColdRecords {
 
   #readAhead(links: readonly Link[], position: number): void {
     const { services, log } = this.#options
-    let left = AHEAD.bytes
+    // What is fetched ahead must not push out what is read now.
+    let left = Math.min(AHEAD.bytes, services.chunks.bytesMax / 4)
     for (const [index, { object, fromOffset }] of links.entries()) {
       if (left <= 0 || fromOffset >= log.localStartOffset) return
       const from = index === 0 ? position : 0

@@ -1,0 +1,121 @@
+import { describe, expect, test } from '@jest/globals'
+import { ErrorCode } from '@gregor/protocol'
+import { at } from '../../log/test/support/logs.ts'
+import { BucketError } from '../src/index.ts'
+import { TieredLeader } from './support/tiered-leader.ts'
+
+/** Of a batch of `write`. */
+const BYTES = 150
+
+describe('retention over both tiers', () => {
+  test.each([1, 3 * BYTES, -1])(
+    'by size a segment counts once, whatever is local too (%i bytes)',
+    async (localBytes) => {
+      const leader = await TieredLeader.start({ config: { 'local.retention.bytes': localBytes } })
+      await leader.write(10)
+      await leader.round()
+      leader.log.setConfig({ ...leader.log.config, 'retention.bytes': 4 * BYTES })
+      await leader.round()
+      expect([leader.log.logStartOffset, leader.objects]).toEqual([6, ['6-6', '7-7', '8-8']])
+      expect((await leader.readAll()).length).toBe(4 * BYTES)
+    }
+  )
+
+  test('by time it goes by the newest record of each object, and ends with an empty log', async () => {
+    const leader = await TieredLeader.start({ config: { 'retention.ms': 100_000 } })
+    const starts = []
+    for (let round = 0; round < 7; round++) {
+      if (round < 3) await leader.write(2)
+      await leader.round()
+      starts.push(leader.log.logStartOffset)
+    }
+    expect([starts, leader.objects, leader.log.sizeBytes]).toEqual([[0, 0, 0, 2, 4, 6, 6], [], 0])
+  })
+
+  test('kafka#22661: a new leader that does not know the tier yet deletes nothing', async () => {
+    const leader = await TieredLeader.start({
+      config: { 'retention.bytes': 4 * BYTES, 'local.retention.bytes': 4 * BYTES }
+    })
+    await leader.write(4)
+    await leader.round()
+    leader.manager.becomeLeader(leader.log)
+    leader.before = ({ kind }) => (kind === 'list' ? Promise.reject(new BucketError('unavailable', 'away')) : undefined)
+    await leader.round()
+    leader.before = () => {}
+    await leader.round()
+    expect([leader.log.logStartOffset, leader.count('delete')]).toEqual([0, 0])
+  })
+
+  test('kafka#14349: objects are deleted only when the followers have the new log start', async () => {
+    const leader = await TieredLeader.start()
+    await leader.write(4)
+    await leader.round()
+    leader.log.setConfig({ ...leader.log.config, 'retention.bytes': 2 * BYTES })
+    leader.startCode = ErrorCode.REQUEST_TIMED_OUT
+    await leader.round()
+    expect(leader.report).toMatchObject({ logStartOffset: 2, toDelete: { segments: 2, bytes: 2 * BYTES } })
+    leader.startCode = ErrorCode.NONE
+    leader.manager.becomeLeader(leader.log)
+    await leader.round()
+    expect(leader.objects).toEqual(['2-2'])
+  })
+
+  test('kafka#15817: what two leaders have uploaded is read once, and deleted twice, also if it arrives late', async () => {
+    const [deposed, leader] = [
+      await TieredLeader.start({ config: { 'segment.bytes': 2 * BYTES } }),
+      await TieredLeader.start()
+    ]
+    for (const one of [deposed, leader]) {
+      await one.write(5)
+      await one.round()
+    }
+    for (const [key, bytes] of deposed.bucket.objects) leader.bucket.objects.set(key, bytes)
+    await leader.pass(15 * 60_000)
+    expect((await leader.readAll()).length).toBe(5 * BYTES)
+    await leader.log.setLogStartOffset(at(4))
+    await leader.round()
+    expect(leader.objects).toEqual([])
+  })
+})
+
+describe('after an unclean election', () => {
+  /** Both have offsets 0 and 1 of epoch 0. The first leader has uploaded its offsets up to 3 as one object. */
+  async function twoHistories(firstEpoch: number, config = {}) {
+    const first = await TieredLeader.start({ config: { 'segment.bytes': 4 * BYTES } })
+    await first.write(2)
+    await first.write(3, { inEpoch: firstEpoch, fill: 'a' })
+    await first.round()
+    const second = await TieredLeader.start({ after: first, config })
+    await second.write(2)
+    await second.write(4, { inEpoch: 2, fill: 'b' })
+    return second
+  }
+
+  test.each([0, 1])(
+    'an object counts as far as it has the history of the log (its last epoch is %i)',
+    async (firstEpoch) => {
+      const second = await twoHistories(firstEpoch)
+      await second.round()
+      expect([second.objects, second.log.localStartOffset]).toEqual([['2-2', '0-3', '3-3', '4-4'], 5])
+      const text = (await second.readAll()).toString('latin1')
+      expect(
+        text
+          .match(/x{80}|a{80}|b{80}/g)!
+          .map((value) => value[0])
+          .join('')
+      ).toBe('xxbbbb')
+    }
+  )
+
+  test('a leader that starts before what an earlier one has deleted goes on after it', async () => {
+    const first = await TieredLeader.start()
+    await first.write(6)
+    await first.round()
+    const second = await TieredLeader.start({ after: first })
+    await second.log.tier.restartAfter(await first.log.tier.prefixAt(at(5)), at(0))
+    await first.log.setLogStartOffset(at(3))
+    await first.round()
+    await second.round()
+    expect(second.report).toMatchObject({ logStartOffset: 3, tierEndOffset: 5, problems: [] })
+  })
+})
