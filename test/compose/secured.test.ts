@@ -3,11 +3,13 @@ import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { portProblem } from '@gregor/server'
 import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const brokers = ['secured-1', 'secured-2', 'secured-3']
+const ports = [39_092, 39_093, 39_094]
 let folder: string
 let project: string
 const compose = (...args: string[]) =>
@@ -24,8 +26,12 @@ beforeAll(async () => {
     filter: (path) => path !== secrets
   })
   await runOk('sh', [join(folder, 'deploy/docker/secured/create-secrets.sh')])
+  // The kernel also gives these ports to outgoing connections, which keep them for a minute after their end.
+  const areFree = async () =>
+    (await Promise.all(ports.map((port) => portProblem('127.0.0.1', port)))).every((problem) => !problem)
+  await until('the ports are free', areFree, 90_000)
   await compose('up', '-d', ...brokers)
-}, 120_000)
+}, 210_000)
 afterAll(async () => {
   await compose('down', '--volumes', '--timeout', '5')
   await rm(folder, { recursive: true, force: true })
