@@ -108,8 +108,12 @@ export class Curl {
   }
 
   async setGroupConfig(group: string, key: string, to: string): Promise<void> {
+    const path = `/console/api/configs/group/${group}`
     const options = { body: { key, to }, headers: ['X-Gregor-Console: 1'] }
-    expect(await this.call('PATCH', `/console/api/configs/group/${group}`, options)).toMatchObject({ status: 200 })
+    expect(await this.call('PATCH', path, options)).toMatchObject({ status: 200 })
+    await until(`the broker knows ${key}`, async () =>
+      (await this.get(path)).json.configs.some((config: Parsed) => config.key === key && config.value === to)
+    )
   }
 
   /** Creates a consumer instance that begins at the earliest offset, and returns its path. */

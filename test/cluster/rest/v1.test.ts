@@ -248,6 +248,8 @@ describe('a queue', () => {
     for (const verdict of ['renew', 'accept', 'release', 'reject'])
       expect(await curl.tell('slow', verdict, stale)).toMatchObject(voided)
     expect(await curl.tell('crew', 'accept', fresh)).toMatchObject(voided)
+    await curl.setGroupConfig('slow', 'share.renew.acknowledge.enable', 'false')
+    expect(await curl.tell('slow', 'renew', fresh)).toMatchObject(refused(409, 409, 'allows no renewals'))
     expect((await groupOf('slow')).lag).toBe('1')
   })
 

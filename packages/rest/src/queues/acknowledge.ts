@@ -6,6 +6,7 @@ import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { patienceMs } from '../waiting.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
+import { shareConfigOf } from './share-config.ts'
 import { requireRights } from './take.ts'
 
 /** Whole lines have the values of their records. */
@@ -23,7 +24,14 @@ interface Result {
 
 /** Each receipt goes to the broker that has issued it, and succeeds or fails on its own. */
 export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<Answer> {
-  request.caller.require(rights.group.read, request.param('group'))
+  const group = request.param('group')
+  request.caller.require(rights.group.read, group)
+  // A leader refuses this like the renewal of a lock that is lost, but the receipt still counts.
+  if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
+    throw refusal(
+      RestCode.conflict,
+      `Group ${group} allows no renewals. Set its share.renew.acknowledge.enable to true.`
+    )
   const receipts = await receiptsIn(await request.body(bodyBytesMax))
   const results = [...groupBy(receipts, ({ broker }) => broker)].flatMap(([broker, own]) =>
     broker === request.node.nodeId || request.isForwarded

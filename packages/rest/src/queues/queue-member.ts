@@ -11,7 +11,7 @@ const fetchBytesMax = 1 << 20
 /** A round asks for what the takers of its beginning want. It is short, because they may go away. */
 const roundMsMax = 250
 /** Without takers and locks a member leaves after this time, so that its group can be moved or deleted. */
-export const idleMsMax = 5000
+const idleMsMax = 5000
 /** How long a partition may be out of reach before an empty take says so. A new group needs a moment for its state. */
 const obstacleMsMax = 5000
 /** As at the leaders, one round in so many begins with the least urgent topic, so that none starves. */

@@ -12,7 +12,7 @@ const membersMax = 200
 const locksMax = 50_000
 
 /** The workers of one user that take from the same topics in the same group share a member. */
-export interface Queue {
+interface Queue {
   readonly principal: string
   readonly group: string
   /** Sorted. */

@@ -26,7 +26,7 @@ type Sendable = Waiting & Acknowledgement
 
 export const lockIsGone: Outcome = {
   status: 'lost',
-  why: 'the lock has run out, was given up, or ended with the connection to the leader'
+  why: 'it was acknowledged already, or the lock has run out or ended with the connection to the leader'
 }
 
 /** With these errors the member has no such lock at this broker. */
