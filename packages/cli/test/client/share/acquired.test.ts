@@ -48,3 +48,12 @@ test('the records of a damaged batch are no gaps, which would drop them', () => 
     )
   ).toEqual({ records: ['0#1', '4#1'], gaps: [], unreadable: [1, 2] })
 })
+
+test('batches that fit the budget one by one do not exceed it together', () => {
+  const records = [{ key: null, value: Buffer.alloc(4000), timestamp: 0 }]
+  const batches = [0, 1, 2].map((offset) => batch(offset, [], { records, compression: CompressionCodec.GZIP }))
+  const budget = new UnpackBudget({ bytesMax: 10_000, headersMax: 10 })
+  expect(
+    readAcquired(Buffer.concat(batches), [{ firstOffset: 0, lastOffset: 2, deliveryCount: 1 }], budget)
+  ).toMatchObject({ records: [{ offset: 0 }, { offset: 1 }], gaps: [], unreadable: [2] })
+})

@@ -115,6 +115,12 @@ describe('a queue', () => {
     expect(findings({ state: empty, partitions: [{ ...lag, lag: 0 }] })).toEqual([])
   })
 
+  test('has a worker where a member without an assignment fetches, as for workers over HTTP', () => {
+    const unassigned = { ...state, members: [{ ...member, assignment: [] }] }
+    expect(findings({ state: unassigned, ...from(report({ state: 'unread' })) })).toEqual([])
+    expect(findings({ state: unassigned })).toEqual(['remark: group mail has no worker for 20 records in jobs-0'])
+  })
+
   test('whose oldest record nears retention has a problem', () => {
     expect(findings({ partitions: [{ ...lag, lagSeconds: 85 }] })).toEqual([
       expect.stringMatching(/^problem: group mail may lose records of jobs/)
