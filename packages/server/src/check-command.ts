@@ -29,6 +29,7 @@ export function describeHost({ file, processes, warnings }: HostConfig): string 
     ...placeInCluster(first!),
     ...addresses(first!),
     ...folders(first!),
+    ...bucket(file),
     ...settings(file),
     ...(others.length === 0 ? [] : sharedByProcesses(first!)),
     ...others.flatMap(furtherProcess)
@@ -86,9 +87,15 @@ const folders = ({ logDirs, metadataDir }: NodeConfig): Row[] => [
   ['metadata', metadataDir]
 ]
 
+function bucket({ values }: NodeConfig): Row[] {
+  if (!values['remote.log.storage.system.enable']) return []
+  const place = [values['gregor.tier.bucket'], values['gregor.tier.prefix']].filter((part) => part !== '').join('/')
+  return [['old segments', `s3://${place} at ${values['gregor.tier.endpoint']}`]]
+}
+
 /** Keys that the lines above have explained. */
 const shownAbove =
-  /^(?:process\.roles|node\.id|broker\.id|(?:.*\.)?listener(?!\.name\.).*|.*\.listeners|admin\..*|.*log\.dirs?)$/
+  /^(?:process\.roles|node\.id|broker\.id|(?:.*\.)?listener(?!\.name\.).*|.*\.listeners|admin\..*|.*log\.dirs?|gregor\.tier\.(?:bucket|prefix|endpoint))$/
 
 /** The settings of the file that differ from their defaults. */
 function settings({ broker }: NodeConfig): Row[] {

@@ -16,6 +16,9 @@ export interface TierParts {
   readonly replicas: Replicas
 }
 
+/** The bucket with the prefixes of all clusters, and its connections if it has any. */
+type WholeBucket = Bucket & { close?(): void }
+
 /** Kafka's name for it. */
 const CACHE_FOLDER = 'remote-log-index-cache'
 const CLAIM_PAUSE_MS_MIN = 1000
@@ -26,6 +29,7 @@ export class NodeTier {
   /** Its `bucket` is the cluster's part. */
   readonly prefix: ClusterPrefix
   readonly #parts: TierParts
+  readonly #whole: WholeBucket
   /** Undefined on a node that is only a controller. */
   readonly #manager: RemoteLogManager | undefined
   /** The log manager may have forgotten a log when its leadership ends. */
@@ -34,10 +38,10 @@ export class NodeTier {
   #claimTimer: Timer | undefined
   #isClosed = false
 
-  /** `bucket` is the whole one. */
-  constructor(bucket: Bucket, parts: TierParts) {
+  constructor(bucket: WholeBucket, parts: TierParts) {
     const { config, platform, image, logs, replicas } = parts
     this.#parts = parts
+    this.#whole = bucket
     this.prefix = new ClusterPrefix({
       bucket,
       prefix: config.values['gregor.tier.prefix'],
@@ -80,6 +84,7 @@ export class NodeTier {
     this.#isClosed = true
     this.#claimTimer?.cancel()
     this.#manager?.close()
+    this.#whole.close?.()
   }
 
   #noteLeadership({ topicId, partition, leading }: LeadershipEvent): void {

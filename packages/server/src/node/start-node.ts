@@ -139,6 +139,7 @@ async function startOnFolders(
     secureAdminServer(admin, config, tls)
     await checkPorts(config)
     const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, folderSurvey }
+    const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
     node = await runNode({
       config,
       platform: hostPlatform({
@@ -147,6 +148,7 @@ async function startOnFolders(
         locks,
         threads,
         openHttp,
+        openTier: tier?.openTier,
         onUnexpectedClient: warnOfUnexpectedClients({
           port: config.rpc.port,
           listener: config.peerListener,
@@ -199,6 +201,7 @@ function hostPlatform({
   tls,
   logDirs,
   openHttp,
+  openTier,
   ...wrongClients
 }: Pick<PeerServerOptions, 'onUnexpectedClient' | 'onRefusedClient'> & {
   readonly loggers: LoggerTree
@@ -206,6 +209,7 @@ function hostPlatform({
   readonly locks: FolderLocks
   readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'folderSurvey'>
   readonly openHttp: NonNullable<Platform['openHttp']>
+  readonly openTier: Platform['openTier']
   readonly tls: NodeTls
   readonly logDirs: number
 }): Platform {
@@ -232,6 +236,7 @@ function hostPlatform({
       ),
     ...threads,
     openHttp,
+    openTier,
     schemaChecks,
     createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
   }

@@ -1,0 +1,174 @@
+import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
+import https from 'node:https'
+import type { ObjectBody } from '../bucket.ts'
+import { connectionError, PassingError } from '../s3/refusals.ts'
+
+export interface HttpRequest {
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
+  readonly url: URL
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: Pick<ObjectBody, 'sizeBytes' | 'chunks'> | undefined
+  /** Of the body of a success. */
+  readonly bytesMax?: number | undefined
+  readonly signal: AbortSignal
+}
+
+export interface HttpAnswer {
+  readonly status: number
+  readonly headers: IncomingHttpHeaders
+  readonly body: Buffer
+  /** The body was too long, and this is its beginning. */
+  readonly isCut: boolean
+}
+
+/** The most that is read of an error, the least that counts as progress, and the most that is sent without asking. */
+const SMALL_BYTES = 64 * 1024
+/** Some proxies never say "100 Continue". */
+const CONTINUE_WAIT_MS = 1000
+/** S3 closes idle connections after a few seconds, and a request that meets this has to be repeated. */
+const IDLE_MS = 4000
+
+/** HTTP with connections that are kept, and a deadline for each step of a request. It follows no redirect. */
+export class HttpClient {
+  readonly #timeoutMs: number
+  readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS })
+  readonly #secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS })
+
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs
+  }
+
+  /** Rejects with a BucketError, the reason of the signal, or the error of the body. It has stopped reading the body by then. */
+  async send(request: HttpRequest): Promise<HttpAnswer> {
+    const { method, url, body, signal } = request
+    signal.throwIfAborted()
+    const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
+    // A store that refuses closes the connection, and its reason is lost if a body is still being written.
+    const asks = (body?.sizeBytes ?? 0) > SMALL_BYTES
+    const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
+    const outgoing = client.request(url, {
+      method,
+      agent,
+      headers: asks ? { ...headers, expect: '100-continue' } : headers
+    })
+    return new Exchange(outgoing, request, this.#timeoutMs).run(asks)
+  }
+
+  close(): void {
+    this.#plain.destroy()
+    this.#secure.destroy()
+  }
+}
+
+/** One request with its answer. */
+class Exchange {
+  readonly #outgoing: ClientRequest
+  readonly #request: HttpRequest
+  readonly #deadline: NodeJS.Timeout
+  readonly #answer: Promise<HttpAnswer>
+  #resolve!: (answer: HttpAnswer) => void
+  #reject!: (error: unknown) => void
+  /** Ends the present wait of the body. */
+  #wake = (): void => {}
+  #isOver = false
+  /** The body may take its time, as under a limit for the rate. */
+  #waitsForChunk = false
+
+  constructor(outgoing: ClientRequest, request: HttpRequest, timeoutMs: number) {
+    this.#outgoing = outgoing
+    this.#request = request
+    this.#answer = new Promise((resolve, reject) => {
+      this.#resolve = resolve
+      this.#reject = reject
+    })
+    const late = `${request.url.origin} did not answer within ${timeoutMs} ms. Look at its health and at the network, or raise gregor.tier.timeout.ms`
+    this.#deadline = setTimeout(() => {
+      if (this.#waitsForChunk) this.#deadline.refresh()
+      else this.#reject(new PassingError(late))
+    }, timeoutMs)
+    outgoing.on('error', this.#broken).on('response', (incoming) => this.#receive(incoming))
+  }
+
+  async run(asks: boolean): Promise<HttpAnswer> {
+    const { signal } = this.#request
+    const abort = (): void => this.#reject(signal.reason)
+    signal.addEventListener('abort', abort)
+    const sent = this.#send(asks).catch(this.#reject)
+    let isWhole = false
+    try {
+      const answer = await this.#answer
+      isWhole = !answer.isCut && this.#outgoing.writableEnded
+      return answer
+    } finally {
+      this.#isOver = true
+      clearTimeout(this.#deadline)
+      signal.removeEventListener('abort', abort)
+      if (!isWhole) this.#outgoing.destroy()
+      this.#wake()
+      // The next attempt reads into the same chunk.
+      await sent
+    }
+  }
+
+  readonly #broken = (error: Error): void => this.#reject(connectionError(this.#request.url.origin, error))
+
+  async #send(asks: boolean): Promise<void> {
+    const { body } = this.#request
+    if (asks) await this.#mayContinue()
+    if (this.#isOver) return
+    let sentBytes = 0
+    this.#waitsForChunk = true
+    for await (const chunk of body?.chunks() ?? []) {
+      if (this.#isOver) return
+      this.#waitsForChunk = false
+      this.#deadline.refresh()
+      sentBytes += chunk.length
+      if (sentBytes > body!.sizeBytes) break
+      await this.#write(chunk)
+      if (this.#isOver) return
+      // The answer may come before the body has said that this was its last chunk.
+      if (sentBytes === body!.sizeBytes) break
+      this.#waitsForChunk = true
+    }
+    this.#waitsForChunk = false
+    if (sentBytes !== (body?.sizeBytes ?? 0)) throw new Error(`a body does not have its ${body!.sizeBytes} bytes`)
+    this.#deadline.refresh()
+    this.#outgoing.end()
+  }
+
+  async #mayContinue(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, CONTINUE_WAIT_MS)
+      this.#wake = () => resolve(clearTimeout(timer))
+      this.#outgoing.once('continue', this.#wake).flushHeaders()
+    })
+  }
+
+  /** Resolves when the chunk may be overwritten. */
+  #write(chunk: Uint8Array): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve
+      this.#outgoing.write(chunk, () => resolve())
+    })
+  }
+
+  #receive(incoming: IncomingMessage): void {
+    const { statusCode: status = 0, headers } = incoming
+    const bytesMax = (status < 300 ? this.#request.bytesMax : undefined) ?? SMALL_BYTES
+    const parts: Buffer[] = []
+    let bytes = 0
+    let bytesAtProgress = 0
+    const finish = (): void =>
+      this.#resolve({ status, headers, body: Buffer.concat(parts, Math.min(bytes, bytesMax)), isCut: bytes > bytesMax })
+    this.#deadline.refresh()
+    incoming.on('error', this.#broken).on('end', finish)
+    incoming.on('data', (part: Buffer) => {
+      parts.push(part)
+      bytes += part.length
+      if (bytes > bytesMax) return finish()
+      if (bytes - bytesAtProgress < SMALL_BYTES) return
+      bytesAtProgress = bytes
+      this.#deadline.refresh()
+    })
+  }
+}

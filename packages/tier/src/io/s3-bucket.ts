@@ -1,0 +1,172 @@
+import { setMaxListeners } from 'node:events'
+import { setTimeout as pause } from 'node:timers/promises'
+import { AwsV4Signer } from 'aws4fetch'
+import { type Bucket, BucketError, type ObjectBody } from '../bucket.ts'
+import { addressOf, type S3Address, type S3Settings, urlOf } from '../s3/address.ts'
+import { RenewedCredentials } from '../s3/credentials.ts'
+import { CredentialsError, PassingError, refusalError, type S3Action, strangeAnswer } from '../s3/refusals.ts'
+import { parseList } from '../s3/xml.ts'
+import { type CredentialSources, fetchCredentials } from './credential-sources.ts'
+import { type HttpAnswer, HttpClient, type HttpRequest } from './http-client.ts'
+
+export interface S3Options extends Pick<CredentialSources, 'environment'> {
+  /** The longest pause before each further attempt. */
+  readonly retryPausesMs?: readonly number[]
+}
+
+export interface S3Bucket extends Bucket {
+  /** Ends the calls that are under way, and closes the connections. */
+  close(): void
+}
+
+interface Call extends Omit<HttpRequest, 'signal' | 'url'> {
+  readonly action: S3Action
+  readonly key: string
+  readonly query?: Parameters<typeof urlOf>[2]
+  readonly signal?: AbortSignal | undefined
+}
+
+const RETRY_PAUSES_MS = [100, 400, 1600]
+/** Of an object that is read whole, and of a page of a list. */
+const ANSWER_BYTES_MAX = 64 * 1024 * 1024
+const EMPTY_PAGES_MAX = 1000
+
+/** A bucket of S3, or of a store that speaks its protocol. Nothing is sent before the first call. */
+export const openS3Bucket = (settings: S3Settings, options: S3Options): S3Bucket => new S3Client(settings, options)
+
+class S3Client implements S3Bucket {
+  readonly #address: S3Address
+  readonly #http: HttpClient
+  readonly #credentials: RenewedCredentials
+  readonly #retryPausesMs: readonly number[]
+  readonly #closed = new AbortController()
+  /** The signer derives one for each secret and day. */
+  readonly #signingKeys = new Map<string, ArrayBuffer>()
+
+  constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS }: S3Options) {
+    this.#address = addressOf(settings)
+    this.#http = new HttpClient(settings['gregor.tier.timeout.ms'])
+    this.#retryPausesMs = retryPausesMs
+    const { signal } = this.#closed
+    setMaxListeners(Infinity, signal)
+    const send: CredentialSources['send'] = (request) => this.#http.send({ ...request, signal })
+    const sources = { settings, environment, region: this.#address.region, send }
+    this.#credentials = new RenewedCredentials(() => fetchCredentials(sources), Date.now)
+  }
+
+  async put(key: string, body: ObjectBody, { ifAbsent, signal }: Parameters<Bucket['put']>[2] = {}): Promise<void> {
+    const checksum = Buffer.alloc(4)
+    checksum.writeUInt32BE(body.crc32c >>> 0)
+    const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
+    const answer = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
+    // Local segments are deleted on this word, so a web server that says yes to everything must not pass.
+    if (answer.headers.etag === undefined) throw strangeAnswer(this.#address, 's3:PutObject', 'no ETag')
+  }
+
+  async get(key: string, range?: Parameters<Bucket['get']>[1]): Promise<Buffer> {
+    const span = range && `${range.position}-${range.position + range.length - 1}`
+    const { status, headers, body, isCut } = await this.#call({
+      action: 's3:GetObject',
+      method: 'GET',
+      key,
+      headers: span === undefined ? {} : { range: `bytes=${span}` },
+      bytesMax: range?.length ?? ANSWER_BYTES_MAX
+    })
+    if (range === undefined) {
+      if (isCut) throw new BucketError('unavailable', `the object ${key} has more than ${ANSWER_BYTES_MAX} bytes`)
+      return body
+    }
+    const isInPlace = status === 206 ? headers['content-range']?.startsWith(`bytes ${span}/`) : range.position === 0
+    if (isInPlace === true && !isCut && body.length === range.length) return body
+    const got = headers['content-range'] ?? 'the whole object'
+    throw new BucketError(
+      'unavailable',
+      `the bucket gave ${got} for bytes ${span} of ${key}. Check the object, and proxies before the store`
+    )
+  }
+
+  async list(prefix: string, after?: string): ReturnType<Bucket['list']> {
+    const action = 's3:ListBucket'
+    let token: string | undefined
+    // A bucket with versions gives empty pages where many objects were deleted.
+    for (let pages = 0; pages < EMPTY_PAGES_MAX; pages++) {
+      const query = { 'continuation-token': token, 'list-type': '2', prefix, 'start-after': after }
+      const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: ANSWER_BYTES_MAX })
+      const page = parseList(body.toString())
+      if (page === undefined) throw strangeAnswer(this.#address, action, 'no list of objects')
+      const { objects, isTruncated } = page
+      if (objects.some(({ key }) => !key.startsWith(prefix) || key === after)) {
+        throw strangeAnswer(this.#address, action, 'other keys than those asked for')
+      }
+      if (objects.length > 0 || !isTruncated) return { objects, isTruncated }
+      token = page.continuationToken
+      if (token === undefined) break
+    }
+    throw strangeAnswer(this.#address, action, 'a list without an end')
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.#call({ action: 's3:DeleteObject', method: 'DELETE', key }).catch((error: unknown) => {
+      if (!(error instanceof BucketError && error.fault === 'missing')) throw error
+    })
+  }
+
+  close(): void {
+    this.#closed.abort(new BucketError('unavailable', 'the connection to the bucket is closed'))
+    this.#http.close()
+  }
+
+  /** Resolves with a success. Each call may be repeated: a put writes the same bytes again. */
+  async #call(call: Call): Promise<HttpAnswer> {
+    const { signal, release } = either(this.#closed.signal, call.signal)
+    try {
+      for (const pauseMs of this.#retryPausesMs) {
+        try {
+          return await this.#attempt(call, signal)
+        } catch (error) {
+          if (!(error instanceof PassingError)) throw error
+        }
+        await pause(Math.random() * pauseMs, undefined, { signal }).catch(() => signal.throwIfAborted())
+      }
+      return await this.#attempt(call, signal)
+    } finally {
+      release()
+    }
+  }
+
+  async #attempt(call: Call, signal: AbortSignal): Promise<HttpAnswer> {
+    const url = urlOf(this.#address, call.key, call.query)
+    const answer = await this.#http.send({ ...call, url, headers: await this.#sign(call, url), signal })
+    const { status, headers, body } = answer
+    if (status < 300) return answer
+    const region = headers['x-amz-bucket-region']?.toString()
+    const error = refusalError(this.#address, { ...call, status, region, body: body.toString() })
+    if (error instanceof CredentialsError) this.#credentials.renewSoon()
+    throw error
+  }
+
+  /** The body is not signed, which would take another pass over it. Its checksum is. */
+  async #sign({ method, headers = {} }: Call, url: URL): Promise<Record<string, string>> {
+    const cache = this.#signingKeys
+    if (cache.size > 1) cache.clear()
+    const { region } = this.#address
+    const credentials = await this.#credentials.get()
+    const signer = new AwsV4Signer({ ...credentials, method, url: url.href, headers, service: 's3', region, cache })
+    return Object.fromEntries((await signer.sign()).headers)
+  }
+}
+
+/** Node's `AbortSignal.any` keeps memory for as long as one of its signals lives. */
+function either(...signals: readonly (AbortSignal | undefined)[]): { signal: AbortSignal; release: () => void } {
+  const own = new AbortController()
+  const follow = (): void => {
+    const aborted = signals.find((signal) => signal?.aborted)
+    if (aborted !== undefined) own.abort(aborted.reason)
+  }
+  follow()
+  for (const signal of signals) signal?.addEventListener('abort', follow)
+  return {
+    signal: own.signal,
+    release: () => signals.forEach((signal) => signal?.removeEventListener('abort', follow))
+  }
+}

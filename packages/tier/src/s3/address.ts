@@ -1,0 +1,36 @@
+import type { BrokerConfigValues } from '@gregor/config'
+
+export type S3Settings = Pick<BrokerConfigValues, Extract<keyof BrokerConfigValues, `gregor.tier.${string}`>>
+
+export interface S3Address {
+  readonly bucket: string
+  readonly region: string
+  /** That of the bucket, which ends with a slash. */
+  readonly url: string
+}
+
+/** The settings have passed the checks of a node's config. */
+export function addressOf(settings: S3Settings): S3Address {
+  const bucket = settings['gregor.tier.bucket']!
+  const { protocol, host, hostname } = new URL(settings['gregor.tier.endpoint']!)
+  const isAws = /\.amazonaws\.com(?:\.cn)?$/.test(hostname)
+  // No certificate of AWS covers a host with the dots of a bucket's name.
+  const isPathStyle = settings['gregor.tier.path.style'] ?? (!isAws || bucket.includes('.'))
+  const named = isAws ? /[.-]([a-z]{2}(?:-gov)?-[a-z]+-\d+)\./.exec(hostname)?.[1] : undefined
+  return {
+    bucket,
+    region: settings['gregor.tier.region'] ?? named ?? 'us-east-1',
+    url: isPathStyle ? `${protocol}//${host}/${bucket}/` : `${protocol}//${bucket}.${host}/`
+  }
+}
+
+/** Signature Version 4 leaves fewer characters as they are than URLs do. */
+const encode = (text: string): string =>
+  encodeURIComponent(text).replaceAll(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)
+
+export function urlOf({ url }: S3Address, key: string, query: Readonly<Record<string, string | undefined>> = {}): URL {
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}=${encode(value)}`
+  )
+  return new URL(url + key.split('/').map(encode).join('/') + (pairs.length > 0 ? `?${pairs.join('&')}` : ''))
+}

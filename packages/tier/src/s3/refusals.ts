@@ -1,0 +1,109 @@
+import { BucketError, type BucketFault } from '../bucket.ts'
+import type { S3Address } from './address.ts'
+import { textOf } from './xml.ts'
+
+/** As policies of AWS name them. */
+export type S3Action = 's3:PutObject' | 's3:GetObject' | 's3:ListBucket' | 's3:DeleteObject'
+
+/** A failure that may be over in a moment, so the request is sent again. */
+export class PassingError extends BucketError {
+  constructor(message: string, options?: ErrorOptions) {
+    super('unavailable', message, options)
+  }
+}
+
+/** The store does not take the credentials, and may take newer ones. */
+export class CredentialsError extends BucketError {
+  constructor(message: string) {
+    super('forbidden', message)
+  }
+}
+
+export interface Refusal {
+  readonly action: S3Action
+  readonly key: string
+  readonly status: number
+  readonly body: string
+  /** The header x-amz-bucket-region. */
+  readonly region: string | undefined
+}
+
+const passing = /^(?:SlowDown|RequestTimeout|ConditionalRequestConflict|OperationAborted)$/
+const full = /Quota|StorageFull|InsufficientStorage|CapExceeded/i
+const badCredentials = /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired)$/
+
+/** Names the cause of an answer that is no success, and its remedy. */
+export function refusalError(address: S3Address, refusal: Refusal): BucketError {
+  const { action, key, status, body } = refusal
+  const code = textOf(body, 'Code') ?? ''
+  const bucket = `the bucket ${address.bucket}`
+  const said = `(${saidIn(status, body)})`
+  const error = (fault: BucketFault, message: string): BucketError => new BucketError(fault, message)
+  const region = refusal.region ?? textOf(body, 'Region') ?? address.region
+
+  if (code === 'NoSuchKey') return error('missing', `${bucket} has no object ${key}`)
+  if (status === 412) return error('exists', `${bucket} has an object ${key} already`)
+  if (code === 'NoSuchBucket') {
+    return error('no-bucket', `${bucket} does not exist at ${address.url}. Create it, or correct gregor.tier.bucket`)
+  }
+  if (status === 507 || full.test(code)) {
+    return error('full', `${bucket} is full ${said}. Raise its quota, or shorten the retention of tiered topics`)
+  }
+  if ((status >= 500 && status !== 501) || status === 429 || status === 408 || passing.test(code)) {
+    return new PassingError(`${bucket} is overloaded or out of order ${said}. Look at the health of the store`)
+  }
+  if (region !== address.region && status <= 400) {
+    const remedy = `Set gregor.tier.region=${region}, and gregor.tier.endpoint to the URL of that region`
+    return error('no-bucket', `${bucket} is in the region ${region}, not in ${address.region}. ${remedy}`)
+  }
+  if (code === 'RequestTimeTooSkewed') {
+    return error(
+      'forbidden',
+      `the clocks of this host and of ${bucket} differ too much ${said}. Set the clock, as with NTP`
+    )
+  }
+  if (badCredentials.test(code)) {
+    const remedy = 'Check gregor.tier.access.key.id and its secret, or the role that gregor.tier.credentials names'
+    return new CredentialsError(`${bucket} does not take the credentials ${said}. ${remedy}`)
+  }
+  if (status === 401 || status === 403) {
+    const remedy =
+      'Allow s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket for the credentials of the brokers'
+    return error('forbidden', `${bucket} denies ${action} ${said}. ${remedy}`)
+  }
+  if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')
+    return strangeAnswer(address, action, saidIn(status, body))
+  return error('unavailable', `${bucket} refuses ${action} for ${key} ${said}`)
+}
+
+/** For what no store of S3 says at the right address. */
+export function strangeAnswer({ url }: S3Address, action: S3Action, what: string): BucketError {
+  return new BucketError(
+    'no-bucket',
+    `${url} does not answer ${action} as a bucket does (${what}). Check gregor.tier.endpoint, gregor.tier.region and gregor.tier.path.style`
+  )
+}
+
+/** Other elements of an error repeat the request, with its token. */
+export function saidIn(status: number, body: string): string {
+  const words = [textOf(body, 'Code'), textOf(body, 'Message')].filter((text) => text !== undefined).join(': ')
+  return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()
+}
+
+/** Names the cause of a connection that failed, and its remedy. */
+export function connectionError(origin: string, cause: Error & { readonly code?: string }): BucketError {
+  const { code = cause.message } = cause
+  if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
+    const remedy = 'Name the file of its authority in the environment variable NODE_EXTRA_CA_CERTS'
+    return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
+  }
+  if (code === 'EPROTO' || code.startsWith('HPE_')) {
+    return new BucketError(
+      'no-bucket',
+      `${origin} speaks another protocol (${code}). Check http or https, and the port`,
+      { cause }
+    )
+  }
+  const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'broke the connection' : 'cannot be reached'
+  return new PassingError(`${origin} ${what} (${code}). Check that it runs at this address, and the network`, { cause })
+}
