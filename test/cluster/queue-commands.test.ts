@@ -113,9 +113,9 @@ describe('a queue with retries and dead letters', () => {
   })
 
   test('accepts, retries and gives up by the exit status', async () => {
-    await gregor('queue send jobs good flaky fails bad -p 1 -H trace=7')
+    await gregor('queue send jobs good flaky bad fails -p 1 -H trace=7')
     expect(await json('groups list')).toMatchObject({ groups: [{ id: 'jobs', type: 'share', lag: 4 }] })
-    expect(sortedLines(await gregor('queue work jobs -j 2 --until-empty', judge))).toEqual([
+    expect(sortedLines(await gregor('queue work jobs --until-empty', judge))).toEqual([
       'bad 1',
       'fails 1',
       'fails 2',
@@ -125,10 +125,10 @@ describe('a queue with retries and dead letters', () => {
       'good 1'
     ])
     expect((await json<Letters>('queue dead jobs')).letters).toMatchObject([
-      { offset: 3, reason: 'rejected', tries: 1, record: { value: 'bad', headers: [{ key: 'trace', value: '7' }] } },
-      { offset: 2, reason: 'no tries left', tries: 3, record: { value: 'fails' } }
+      { offset: 2, reason: 'rejected', tries: 1, record: { value: 'bad', headers: [{ key: 'trace', value: '7' }] } },
+      { offset: 3, reason: 'no tries left', tries: 3, record: { value: 'fails' } }
     ])
-    expect(await gregor('why jobs-1@3')).toContain('it is a dead letter')
+    expect(await gregor('why jobs-1@2')).toContain('it is a dead letter')
   })
 
   test('sends dead letters again once, from the copy where the record is gone', async () => {
@@ -136,7 +136,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await json('queue redrive jobs')).toMatchObject({
       executed: false,
       jobs: 2,
-      letters: [{ foundIn: 'source' }, { foundIn: 'copy' }]
+      letters: [{ foundIn: 'copy' }, { foundIn: 'source' }]
     })
     expect(await json('queue redrive jobs --execute -n 1')).toMatchObject({ jobs: 1 })
     expect(await json('queue redrive jobs --execute')).toMatchObject({ jobs: 1 })
@@ -204,13 +204,17 @@ test('a worker needs only Read, and `why` shows the leader only to those who may
       })
     ).status
   await gregor('acls add alice read --group alices')
-  await gregor('acls add alice read --topic plain')
+  await gregor('acls add alice read write --topic plain')
   // The group is new, and the job was sent before.
   const worked = await until('all brokers know the ACLs', async () => {
     const result = await attempt('queue work plain --group alices --until-empty', { user: 'alice', script: 'cat' })
     return result.code === 0 && result
   })
   expect(worked).toMatchObject({ stdout: 'job' })
+  await until(
+    'a sender needs only Write',
+    async () => (await attempt('queue send plain more', { user: 'alice' })).code === 0
+  )
   const { stdout } = await attempt(`why plain-0@0 --group alices --admin ${admin} --json`, { user: 'alice' })
   expect(JSON.parse(stdout)).toMatchObject({ report: { record: { state: 'done' } }, missing: [] })
   expect(

@@ -10,9 +10,11 @@ import { ShareConsumer } from '@gregor/cli/client/share/share-consumer'
 import { applyConfigs } from '@gregor/cli/commands/configs/alter'
 import { findShareGroup } from '@gregor/cli/commands/groups/state'
 import { beginAtEarliest } from '@gregor/cli/commands/queue/begin'
+import { enableQueues } from '@gregor/cli/commands/queue/enable'
 import { sendJobs } from '@gregor/cli/commands/queue/send'
 import { dialWith } from '@gregor/cli/io/dial'
 import type { Session } from '@gregor/cli/session'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { createCluster, type TestCluster } from '@gregor/testing'
 import { until } from '../support/until.ts'
 
@@ -35,10 +37,7 @@ beforeAll(async () => {
     }
   })
   session = {
-    cluster: new Cluster({
-      bootstrap: parseBootstrap(cluster.bootstrapServers),
-      dial: dialWith({ timeoutMs: 30_000 })
-    }),
+    cluster: connect(),
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
     pause: (delayMs: number, signal?: AbortSignal) => wait(delayMs, undefined, { signal }).catch(() => {}),
     newId: () => randomBytes(16).toString('base64url'),
@@ -53,8 +52,14 @@ afterAll(async () => {
   await cluster?.stop()
 }, 60_000)
 
+const connect = (): Cluster =>
+  new Cluster({ bootstrap: parseBootstrap(cluster.bootstrapServers), dial: dialWith({ timeoutMs: 30_000 }) })
+
 /** A topic and a group of that name, with `jobs` records in each partition. */
-async function queue(name: string, { partitions = 1, jobs = 1, lockMs = 60_000, clock = session.clock } = {}): Promise<ShareConsumer> {
+async function queue(
+  name: string,
+  { partitions = 1, jobs = 1, lockMs = 60_000, clock = session.clock } = {}
+): Promise<ShareConsumer> {
   await cluster.createTopic(name, { partitions })
   const set = { 'share.record.lock.duration.ms': String(lockMs), 'share.assignment': 'all' }
   await applyConfigs(session, { kind: 'group', name }, { set, unset: [] })
@@ -143,6 +148,25 @@ test('ends with a refusal that does not pass', async () => {
   const consumer = await queue('refused')
   cluster.failNext('ShareFetch', { error: 'GROUP_AUTHORIZATION_FAILED' })
   await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
+})
+
+test('is refused while share groups are off, until `gregor queue enable`', async () => {
+  const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }]
+  expect(await (await session.cluster.any()).request(UpdateFeaturesApi, { featureUpdates })).toMatchObject({
+    errorCode: 0
+  })
+  const refusal = () => join('off').then(() => undefined, String)
+  expect(await until('it is refused', refusal)).toContain('gregor queue enable')
+  // A connection knows the features from its start, so each command gets new ones.
+  const enable = async (dryRun: boolean) => {
+    const fresh = connect()
+    return (await enableQueues({ ...session, cluster: fresh }, { dryRun }).finally(() => fresh.close())).json as {
+      level: number
+    }
+  }
+  await until('the broker that is asked knows it', async () => (await enable(true)).level === 0)
+  expect(await enable(false)).toMatchObject({ before: 0, level: 2 })
+  await until('it is taken', async () => (await refusal()) === undefined)
 })
 
 test('follows its leaders and its coordinator when a broker dies', async () => {

@@ -20,7 +20,8 @@ export async function shareLagOf(
   { cluster, clock }: Pick<Session, 'cluster' | 'clock'>,
   offsets: readonly ShareOffset[]
 ): Promise<SharePartitionLag[]> {
-  const from = offsets.map((at) => ({ ...at, offset: at.startOffset ?? Infinity }))
+  // No record is read where none waits.
+  const from = offsets.map((at) => ({ ...at, offset: at.lag === 0 ? Infinity : (at.startOffset ?? Infinity) }))
   const lags = await lagOf(cluster, clock, from)
   return offsets.map(({ topic, partition, startOffset, lag }, index) => {
     const { endOffset, lagSeconds } = lags[index]!

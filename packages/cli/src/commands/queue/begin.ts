@@ -10,6 +10,7 @@ import { offsetsAt } from '../consume/start.ts'
 import { setStartOffsets, shareOffsets } from '../groups/share-offsets.ts'
 import { findAnyGroup } from '../groups/state.ts'
 import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
+import { requireShareGroups } from './share-level.ts'
 
 /**
  * To be called before a worker joins. By default a share group begins at the end of a partition, and so would skip the jobs that
@@ -18,6 +19,7 @@ import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './que
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
   const { group } = queue
+  await requireShareGroups(cluster)
   const coordinator = await cluster.coordinator(group, pause)
   const isNew = !(await isShareGroup(coordinator, group))
   const fresh = await partitionsWithoutStart(session, coordinator, queue)
@@ -26,11 +28,12 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
   if (setting?.source === 'group') return
   // The config also covers partitions that are added later, but takes a right that a worker need not have.
-  if (isNew) await ifAllowed(applyConfigs(session, resource, { set: { [offsetResetKey]: 'earliest' }, unset: [] }))
-  if (await startAtOldest(session, group, fresh)) return
+  const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
+  const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
+  if ((await startAtOldest(session, group, fresh)) || isSet) return
   // Another worker has come first, and may have done the same.
   const left = await partitionsWithoutStart(session, coordinator, queue)
-  if (left.length > 0 && !isNew)
+  if (left.length > 0)
     remark(
       `group ${group} has members, and may skip the records that are in ${left[0]!.topic} already; \`gregor groups reset-offsets\` goes back when they have stopped`
     )

@@ -35,7 +35,7 @@ export async function listDead(session: Session, group: string, options: DeadOpt
   const noteOf = ({ letter }: OpenedLetter): string => (mailbox.wasRedriven(letter) ? 'sent again' : '')
   const lines = [lettersTable(opened, options.all === true ? noteOf : undefined)]
   lines.push(
-    `${count(total, 'dead letter')} in ${topic}${total > opened.length ? `; --count lists more than ${opened.length}` : ''}.`
+    `${count(total, 'dead letter')} in ${topic}${total > opened.length ? `, of which ${opened.length} are listed; --count lists more` : ''}.`
   )
   if (opened.some(({ letter }) => letter.copy === undefined))
     lines.push(

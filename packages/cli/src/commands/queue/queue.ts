@@ -59,4 +59,3 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
 /** `jobs-0@17`. */
 export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
   `${topic}-${partition}@${offset}`
-export { ifAllowed } from '../../client/checked.ts'

@@ -19,7 +19,7 @@ import {
   takesDeadLettersKey
 } from './queue.ts'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'
-import { ShareLevel, shareLevelOf } from './share-level.ts'
+import { requireShareGroups, ShareLevel, shareLevelOf } from './share-level.ts'
 
 export interface SetupOptions extends QueueChoices {
   readonly group?: string
@@ -39,6 +39,7 @@ export async function setUpQueue(session: Session, topics: readonly string[], op
   const { cluster } = session
   const queue = queueOf(topics, options.group)
   const { group } = queue
+  await requireShareGroups(cluster)
   await patiently(session, () => checkNames(session, queue, options))
   const before = await settingsOf(cluster, { kind: 'group', name: group })
   const { prefix } = await deadLetterRules(cluster)
@@ -88,14 +89,11 @@ async function checkDeadLetters(
   { topics }: Queue,
   { deadLetters, prefix = '' }: { readonly deadLetters: string | undefined; readonly prefix: string | undefined }
 ): Promise<void> {
-  const level = await shareLevelOf(cluster)
-  if (level < (deadLetters === undefined ? ShareLevel.groups : ShareLevel.deadLetters))
-    throw new CommandError(
-      level < ShareLevel.groups
-        ? 'share groups are off in this cluster; `gregor queue enable` turns them on when all brokers are upgraded'
-        : 'dead letters are off in this cluster; `gregor queue enable` turns them on, and --no-dead-letters does without'
-    )
   if (deadLetters === undefined) return
+  if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
+    throw new CommandError(
+      'dead letters are off in this cluster; `gregor queue enable` turns them on, and --no-dead-letters does without'
+    )
   if (topics.includes(deadLetters))
     throw usageError(`${deadLetters} cannot take its own dead letters: name another topic with --dead-letters`)
   if (!deadLetters.startsWith(prefix))

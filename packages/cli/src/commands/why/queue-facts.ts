@@ -13,6 +13,7 @@ import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queue/dead-letter-topic.ts'
 import { deadLetterTopicIn, offsetResetKey, queueArguments, settingsOf } from '../queue/queue.ts'
+import { requireShareGroups } from '../queue/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
@@ -33,6 +34,7 @@ export interface QueueFacts {
 export async function queueFacts(session: Session, question: ReportQuestion, admin?: Address): Promise<QueueFacts> {
   const { cluster, pause } = session
   const { group, topic, partition } = question
+  await requireShareGroups(cluster)
   const coordinator = await cluster.coordinator(group, pause)
   const state = await groupState(coordinator, group)
   if (state.type !== 'share')
