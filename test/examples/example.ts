@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { repository } from '../support/sources.ts'
 
@@ -27,9 +27,11 @@ export interface ExampleOptions {
 export function startExample({ name, bootstrap, port, command }: ExampleOptions): Example {
   const cwd = join(repository, 'examples', name)
   const [program, ...args] = command ?? startCommand(cwd)
+  // As npm sets it.
+  const PATH = [join(repository, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
   const child = spawn(program!, args, {
     cwd,
-    env: { ...process.env, KAFKA_BROKERS: bootstrap, PORT: String(port) },
+    env: { ...process.env, PATH, KAFKA_BROKERS: bootstrap, PORT: String(port) },
     // A process group of its own, as a terminal makes one for each command.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe']
