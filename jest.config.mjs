@@ -11,7 +11,7 @@ export default {
     '^@gregor/metadata/acls$': '<rootDir>/packages/metadata/src/acls/index.ts',
     '^@gregor/server/node$': '<rootDir>/packages/server/src/node/index.ts',
     '^@gregor/simulator/world$': '<rootDir>/packages/simulator/src/world/index.ts',
-    '^@gregor/(base|tier|cli|schemas|http|registry|rest|console-api)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
+    '^@gregor/(base|tier|cli|migrate|schemas|http|registry|rest|console-api)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
     '^@gregor/([a-z-]+)$': '<rootDir>/packages/$1/src/index.ts'
   },
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist', '<rootDir>/.tmp', '<rootDir>/deploy'],

@@ -23,6 +23,7 @@ const layers = [
   'share',
   'broker',
   'cli',
+  'migrate',
   'schemas',
   'http',
   'registry',

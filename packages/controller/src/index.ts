@@ -20,4 +20,5 @@ export {
 } from './raft/raft-storage.ts'
 export type { BalanceReport, PlannedMove } from './balance/report.ts'
 export type { ReportedDir } from './core/balance/replica-loads.ts'
+export type { TakenOver } from './quorum/kafka-metadata.ts'
 export { controllerMetrics } from './metrics.ts'

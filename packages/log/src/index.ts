@@ -8,15 +8,36 @@ export {
   LogUnusableError,
   OffsetOutOfRangeError
 } from './errors.ts'
+export {
+  formatCleanShutdown,
+  formatOffsetCheckpoint,
+  parseCleanShutdown,
+  parseEpochCheckpoint,
+  parseOffsetCheckpoint,
+  parsePartitionMetadata
+} from './checkpoint.ts'
+export { forEachBounded } from './concurrency.ts'
+export { makeOwnCopy, syncPath } from './io/own-copy.ts'
 export { isDiskFailure } from './files/log-dir-watch.ts'
 export { nodeFileSystem } from './io/node-file-system.ts'
 export { nodeFolderLocks } from './io/node-folder-locks.ts'
 export {
   BROKERS_FOLDER,
+  CLEAN_SHUTDOWN_FILE,
+  CLEANER_OFFSET_FILE,
+  HIGH_WATERMARK_FILE,
+  LEADER_EPOCH_FILE,
+  LOCK_FILE,
+  LOG_START_FILE,
   LOG_SUFFIX,
   OFFSET_INDEX_SUFFIX,
+  offsetFileName,
   parseOffsetFileName,
+  parsePartitionFolder,
+  PARTITION_METADATA_FILE,
+  RECOVERY_POINT_FILE,
   SNAPSHOT_SUFFIX,
+  SWAP_SUFFIX,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX
 } from './layout.ts'

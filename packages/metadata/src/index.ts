@@ -1,6 +1,7 @@
 export type * from './types.ts'
 export type * from './records.ts'
 export { endedHandPlaced, handPlaced, handPlacedRecord } from './hand-placed.ts'
+export { isAwaitedFromKafka, kafkaIncarnationId } from './from-kafka.ts'
 export { hostOf } from './host-of.ts'
 export { MetadataStore } from './image/metadata-store.ts'
 export { partitionRecord } from './image/image-records.ts'

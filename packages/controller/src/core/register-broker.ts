@@ -4,10 +4,12 @@ import {
   type Endpoint,
   features,
   finalizedLevel,
+  isAwaitedFromKafka,
   levelsOf,
   type MetadataRecord
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import { giveWay, type KafkaRun, wrongFolders } from './from-kafka.ts'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState, type OperationContext } from './state.ts'
@@ -27,6 +29,8 @@ export interface RegisterRequest {
   readonly storageId: string
   /** The features that its version supports; '' = those of the first release. */
   readonly features: string
+  /** Set when its folders were taken over from Apache Kafka. */
+  readonly kafkaRun?: KafkaRun | undefined
 }
 
 export type RegisterResponse =
@@ -55,7 +59,8 @@ export function registerBroker(
     const refused = refusal(ErrorCode.DUPLICATE_BROKER_REGISTRATION, message)
     return { records: [], response: { type: 'conflict', other: known, refusal: refused } }
   }
-  const refused = levelProblem(state, request)
+  const isAwaited = isAwaitedFromKafka(state.image, brokerId)
+  const refused = levelProblem(state, request) ?? (isAwaited ? wrongFolders(known!, request.kafkaRun) : undefined)
   if (refused !== undefined) return { records: [], response: { type: 'refused', refusal: refused } }
   const epoch = BrokerEpoch(context.index)
   const registration = registrationOf(request, epoch)
@@ -93,9 +98,10 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
  */
 function distrust(
   state: ControllerState,
-  { brokerId, storageId, previousBrokerEpoch }: RegisterRequest,
+  { brokerId, storageId, previousBrokerEpoch, kafkaRun }: RegisterRequest,
   known: BrokerRegistration | undefined
 ): MetadataRecord[] {
+  if (isAwaitedFromKafka(state.image, brokerId)) return kafkaRun!.wasKilled ? giveWay(state, brokerId) : []
   const wiped = known !== undefined && (known.storageId ?? '') !== '' && known.storageId !== storageId
   const unclean = known !== undefined && known.epoch !== previousBrokerEpoch
   if (!wiped && !unclean) return []

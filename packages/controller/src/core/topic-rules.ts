@@ -66,5 +66,12 @@ export function partitionRules(
   topic: TopicRules,
   canLead: (broker: BrokerId) => boolean
 ): PartitionRules {
-  return { canLead, minIsr: minIsrOf(image, partition, topic), unclean: topic.unclean }
+  // The order in which brokers come over from Apache Kafka must not decide which records are kept.
+  const unclean = topic.unclean && !awaitsFirstLeader(partition)
+  return { canLead, minIsr: minIsrOf(image, partition, topic), unclean }
+}
+
+/** Only a partition that was imported from Kafka has both lists, until it gets a leader (`from-kafka.ts`). */
+function awaitsFirstLeader({ elr, lastKnownElr }: PartitionImage): boolean {
+  return elr.length > 0 && lastKnownElr.length > 0
 }

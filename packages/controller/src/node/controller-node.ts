@@ -6,7 +6,8 @@ import {
   type Logger,
   type Metrics,
   type Random,
-  type Scheduler
+  type Scheduler,
+  type Timer
 } from '@gregor/base'
 import type { BrokerConfig } from '@gregor/config'
 import {
@@ -43,6 +44,7 @@ import { localLink } from '../client/local-link.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
 import { ControllerCore } from '../core/controller-core.ts'
 import { AddressBook } from '../quorum/address-book.ts'
+import type { TakenOver } from '../quorum/kafka-metadata.ts'
 import { MembersTransport } from '../quorum/members-transport.ts'
 import { QuorumMembership } from '../quorum/quorum-membership.ts'
 import { RaftDriver } from '../raft/raft-driver.ts'
@@ -53,6 +55,7 @@ import { ActiveController } from './active-controller.ts'
 import { BrokerProber } from './broker-prober.ts'
 import { logDelta } from './change-log.ts'
 import { ControllerService } from './controller-service.ts'
+import { warnOfAwaitedBrokers } from './kafka-brokers.ts'
 import { NodeMetrics } from './node-metrics.ts'
 import { measuredStorage } from './raft-metrics.ts'
 import { QuorumAdmin } from './quorum-admin.ts'
@@ -92,6 +95,8 @@ export interface ControllerNodeOptions {
   readonly clusterId: string | undefined
   /** The credentials that a new cluster has from the beginning. Default: none. */
   readonly firstUsers?: readonly MetadataRecord[]
+  /** What `gregor migrate` has left in the folders, if they come from Apache Kafka. */
+  readonly takenOver?: TakenOver | undefined
   /** Called at each registration, when the ports are known. */
   readonly broker: () => BrokerDescription
   /** False: this node is only a controller, and registers no broker. Default: true. */
@@ -149,6 +154,7 @@ class Node implements ControllerNode {
   readonly #memberFeatures: Map<BrokerId, string>
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
+  #awaitedWarning: Timer | undefined
   /** The last leader other than this node. */
   #formerLeader = NO_BROKER
   readonly client: ControllerClient
@@ -373,6 +379,7 @@ class Node implements ControllerNode {
     this.#active.start(clusterId ?? randomUuid(random), this.#raft.origin?.firstVoters ?? [], firstUsers)
     this.#service.probeAllBrokers(this.#active, this.#formerLeader)
     this.#startBalancer(this.#active)
+    this.#awaitedWarning = warnOfAwaitedBrokers(this.#image, this.#options)
     this.#tracker.changed()
     this.#session.leaderChanged()
   }
@@ -385,6 +392,7 @@ class Node implements ControllerNode {
   }
 
   #becomeInactive(): void {
+    this.#awaitedWarning?.cancel()
     this.#balancer?.stop()
     this.#balancer = undefined
     this.#active?.stop()
@@ -425,8 +433,12 @@ class Node implements ControllerNode {
   }
 
   #registration(): RegisterInput {
-    const { nodeId, incarnationId, config, broker } = this.#options
-    return registrationOf({ nodeId, incarnationId, rack: config.values['broker.rack'] }, broker())
+    const { nodeId, incarnationId, config, broker, takenOver } = this.#options
+    return {
+      ...registrationOf({ nodeId, incarnationId, rack: config.values['broker.rack'] }, broker()),
+      kafkaIncarnationId: takenOver?.run?.incarnationId ?? '',
+      kafkaWasKilled: takenOver?.run?.wasKilled ?? false
+    }
   }
 }
 

@@ -141,6 +141,10 @@ function registerRequest(message: Register): RegisterRequest {
     rack: message.rack === '' ? undefined : message.rack,
     previousBrokerEpoch: BrokerEpoch(message.previousBrokerEpoch),
     storageId: message.storageId,
-    features: message.features
+    features: message.features,
+    kafkaRun:
+      message.kafkaIncarnationId === ''
+        ? undefined
+        : { incarnationId: message.kafkaIncarnationId, wasKilled: message.kafkaWasKilled }
   }
 }

@@ -26,6 +26,8 @@ export interface QuorumClientOptions {
 const stateDeadlineMs = 1_000
 /** An active controller commits up to three changes before it admits a node. */
 const joinDeadlineMs = 12_000
+/** The metadata of a large cluster has megabytes. */
+const recordsDeadlineMs = 30_000
 /** Different refusals to remember. */
 const refusalsMax = 20
 
@@ -107,14 +109,20 @@ export class QuorumClient {
     return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), caughtUp } }, joinDeadlineMs)
   }
 
+  /** Asks a node for its copy of Apache Kafka's metadata; undefined = there was no answer, or it has none. */
+  async askKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
+    const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), recordsDeadlineMs)
+    return answer?.quorumState?.kafkaMetadata?.records
+  }
+
   /** Tells a node the address of this one before messages are sent to it. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: stateDeadlineMs }).catch(() => {})
   }
 
-  #stateRequest(): CallRequestInput {
+  #stateRequest(wishes: { readonly wantsKafkaRecords?: true } = {}): CallRequestInput {
     const { directoryId, address } = this.#options
-    return { quorumState: { directoryId, ...address() } }
+    return { quorumState: { directoryId, ...address(), ...wishes } }
   }
 
   /** Records an answer; returns the id of the node. */
@@ -166,9 +174,22 @@ export class QuorumClient {
   }
 }
 
-function stateOf({ nodeId, firstVoters, members, founders, ...state }: QuorumStateResponse): QuorumState {
+function stateOf({
+  nodeId,
+  firstVoters,
+  members,
+  founders,
+  kafkaMetadata,
+  ...state
+}: QuorumStateResponse): QuorumState {
   const known = { firstVoters: firstVoters.map(memberOf), members: members.map(memberOf) }
-  return { ...state, ...known, nodeId: BrokerId(nodeId), founders: founders.map(BrokerId) }
+  return {
+    ...state,
+    ...known,
+    nodeId: BrokerId(nodeId),
+    founders: founders.map(BrokerId),
+    kafkaPosition: kafkaMetadata
+  }
 }
 
 function memberOf({ nodeId, ...member }: QuorumNode): QuorumMember {

@@ -9,14 +9,22 @@ import {
   type Scheduler
 } from '@gregor/base'
 import type { MetadataImage, QuorumMember } from '@gregor/metadata'
-import { anyNode, type PeerAddress, type PeerConnection, type PeerIdentity, type QuorumStateRequest } from '@gregor/rpc'
-import { noNode, type HardState } from 'raft-ts'
-import { decideBootstrap, type QuorumState } from '../core/quorum/bootstrap.ts'
+import {
+  anyNode,
+  type PeerAddress,
+  type PeerConnection,
+  type PeerIdentity,
+  type QuorumStateRequest,
+  type QuorumStateResponseInput
+} from '@gregor/rpc'
+import { noNode, type HardState, type Snapshot, votersOnly } from 'raft-ts'
+import { decideBootstrap } from '../core/quorum/bootstrap.ts'
 import { controllerMetrics } from '../metrics.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import type { LostRaftLog, QuorumOrigin, RaftStorage } from '../raft/raft-storage.ts'
 import type { AddressBook } from './address-book.ts'
 import { backOffMs, isTimeToLog } from './back-off.ts'
+import { fetchFirstMetadata, type TakenOver } from './kafka-metadata.ts'
 import { MembershipMonitor } from './membership-monitor.ts'
 import { QuorumClient } from './quorum-client.ts'
 import { WakeablePause } from './wakeable-pause.ts'
@@ -31,6 +39,8 @@ export interface QuorumMembershipOptions {
   readonly mayBootstrap: boolean
   /** The address of this node for the others. */
   readonly address: () => { readonly host: string; readonly port: number }
+  /** Set when the folders come from Apache Kafka. */
+  readonly takenOver?: TakenOver | undefined
   readonly storage: RaftStorage
   readonly raft: RaftDriver
   readonly image: MetadataImage
@@ -101,12 +111,14 @@ export class QuorumMembership {
   }
 
   /** The state of this node's metadata log. */
-  async answer(request: QuorumStateRequest, { nodeId }: PeerIdentity): Promise<QuorumState> {
+  async answer(request: QuorumStateRequest, { nodeId }: PeerIdentity): Promise<QuorumStateResponseInput> {
     await this.#loaded
     const { book, directoryId, image, raft } = this.#options
     book.learn({ nodeId, host: request.host, port: request.port })
     const isNews = this.#quorumClient.heard.get(BrokerId(nodeId))?.directoryId !== request.directoryId
     if (isNews && nodeId !== this.#options.nodeId) this.#pause.wake()
+    const copy = this.#options.takenOver?.metadata
+    const records = request.wantsKafkaRecords ? await copy?.read() : undefined
     const voters = raft.confState?.voters ?? []
     const members = [...image.quorumMembers.values()]
     return {
@@ -115,7 +127,8 @@ export class QuorumMembership {
       directoryId,
       firstVoters: this.#origin?.firstVoters ?? [],
       members: members.map((member) => ({ ...member, voter: voters.includes(member.nodeId) })),
-      founders: this.#founders.map((founder) => founder.nodeId)
+      founders: this.#founders.map((founder) => founder.nodeId),
+      kafkaMetadata: copy && { epoch: copy.epoch, endOffset: copy.endOffset, records }
     }
   }
 
@@ -154,10 +167,12 @@ export class QuorumMembership {
             ...voter,
             directoryId: found.directoryIds.get(voter.nodeId)!
           }))
-          return this.#become({ firstVoters, joining: false })
+          if (await this.#found(firstVoters, round)) return
+          break
         }
         case 'late':
-          return this.#become({ firstVoters: found.firstVoters, joining: false })
+          if (await this.#found(found.firstVoters, round)) return
+          break
         case 'join':
           return this.#join()
         case 'confirm':
@@ -171,6 +186,30 @@ export class QuorumMembership {
           return unreachable(found)
       }
     }
+  }
+
+  /** Starts as one of the first voters, with Apache Kafka's metadata if they come from there. False: ask them again. */
+  async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
+    const { logger } = this.#options
+    const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
+    if (this.#stopped) return true
+    const how = { firstVoters, joining: false }
+    if (first.type === 'wait') {
+      // Every other round only confirms.
+      if (isTimeToLog(round >> 1))
+        logger.warn({}, `waiting for the metadata of Apache Kafka from all voters: ${first.why}`)
+      await this.#pause.wait(backOffMs(round))
+      return false
+    }
+    if (first.type === 'none') {
+      await this.#become(how)
+      return true
+    }
+    logger.info({ from: first.from }, 'the quorum begins with the newest copy of the metadata of Apache Kafka')
+    // All first voters have the same snapshot, so it is committed.
+    const confState = votersOnly(firstVoters.map(({ nodeId }) => nodeId))
+    await this.#become(how, { term: 1, vote: noNode, commit: 1 }, { index: 1, term: 1, confState, data: first.records })
+    return true
   }
 
   #logMissingVoters(missing: readonly BrokerId[]): void {
@@ -216,7 +255,8 @@ export class QuorumMembership {
   /** Stores how this member starts, and then starts it: before that it promises nothing. */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
-    hardState?: HardState
+    hardState?: HardState,
+    snapshot?: Snapshot
   ): Promise<void> {
     const { storage, raft, directoryId, image, logger } = this.#options
     const contacts = [...this.#quorumClient.heard.values()].flatMap(({ members, firstVoters }) => [
@@ -226,13 +266,13 @@ export class QuorumMembership {
     const known = new Map([...contacts, ...image.quorumMembers.values()].map((member) => [member.nodeId, member]))
     const origin: QuorumOrigin = { ...how, directoryId, contacts: [...known.values()] }
     if (this.#lost !== undefined) await this.#options.onReadmitted()
-    await storage.write({ origin, snapshot: undefined, entries: [], hardState, sync: true })
+    await storage.write({ origin, snapshot, entries: [], hardState, sync: true })
     this.#lost = undefined
     await this.#began(origin)
     if (this.#stopped) return
     const voters = how.firstVoters.map(({ nodeId }) => nodeId)
     logger.info({ voters, joining: how.joining, term: hardState?.term }, 'this node is a member of the quorum')
-    raft.start(origin, { hardState, snapshot: undefined, entries: [] })
+    raft.start(origin, { hardState, snapshot, entries: [] })
     this.#monitor.start()
   }
 

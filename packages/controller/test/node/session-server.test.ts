@@ -17,6 +17,8 @@ const register = {
   rack: '',
   previousBrokerEpoch: -1,
   storageId: 'disk-2',
+  kafkaIncarnationId: '',
+  kafkaWasKilled: false,
   features: ''
 }
 

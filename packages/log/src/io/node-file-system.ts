@@ -5,6 +5,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 import { errorCode } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
+import { copyOnWrite } from './own-copy.ts'
 
 /** Buffers that one writev takes (IOV_MAX of Linux and macOS). */
 const VECTOR_MAX = 1024
@@ -22,7 +23,10 @@ const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREAT
 /** The machine's files. Raw descriptors with callbacks: half the cost of node's FileHandle objects per operation. */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
-    const handle = nodeFileHandle(await opened(path, openFlags[mode]))
+    const descriptor = await opened(path, openFlags[mode])
+    const file = nodeFileHandle(descriptor)
+    const reopen = async (): Promise<FileHandle> => nodeFileHandle(await opened(path, openFlags[mode]))
+    const handle = mode !== 'read' && (await isShared(descriptor)) ? copyOnWrite(file, path, reopen) : file
     return mode === 'durable' && DURABLE_FLAG === 0 ? syncAfterWrites(handle) : handle
   },
 
@@ -126,6 +130,13 @@ function opened(path: string, flags: string | number): Promise<number> {
       if (error === null) resolve(descriptor)
       else reject(error)
     })
+  })
+}
+
+/** Whether the file has another name, under which nothing may change. In doubt it has: that is checked again before a write. */
+function isShared(descriptor: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))
   })
 }
 

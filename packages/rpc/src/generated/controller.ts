@@ -136,6 +136,9 @@ export interface Register {
    * release, which does not tell them.
    */
   readonly features: string
+  /** Of a broker whose folders were taken over from Apache Kafka: its last incarnation there (else empty), and how that ended. */
+  readonly kafkaIncarnationId: string
+  readonly kafkaWasKilled: boolean
 }
 export interface RegisterInput {
   readonly brokerId?: number | undefined
@@ -147,6 +150,8 @@ export interface RegisterInput {
   readonly previousBrokerEpoch?: number | undefined
   readonly storageId?: string | undefined
   readonly features?: string | undefined
+  readonly kafkaIncarnationId?: string | undefined
+  readonly kafkaWasKilled?: boolean | undefined
 }
 function sizeRegister(message: RegisterInput): number {
   let size = 0
@@ -159,6 +164,8 @@ function sizeRegister(message: RegisterInput): number {
   if (message.previousBrokerEpoch !== undefined && message.previousBrokerEpoch !== 0) size += 1 + sizeSint64(message.previousBrokerEpoch)
   if (message.storageId !== undefined && message.storageId !== '') size += 1 + sizeString(message.storageId)
   if (message.features !== undefined && message.features !== '') size += 1 + sizeString(message.features)
+  if (message.kafkaIncarnationId !== undefined && message.kafkaIncarnationId !== '') size += 1 + sizeString(message.kafkaIncarnationId)
+  if (message.kafkaWasKilled !== undefined && message.kafkaWasKilled !== false) size += 1 + 1
   return size
 }
 function writeRegister(message: RegisterInput, writer: WireWriter): void {
@@ -190,6 +197,12 @@ function writeRegister(message: RegisterInput, writer: WireWriter): void {
   if (message.features !== undefined && message.features !== '') {
     writer.uint32(74).string(message.features)
   }
+  if (message.kafkaIncarnationId !== undefined && message.kafkaIncarnationId !== '') {
+    writer.uint32(82).string(message.kafkaIncarnationId)
+  }
+  if (message.kafkaWasKilled !== undefined && message.kafkaWasKilled !== false) {
+    writer.uint32(88).bool(message.kafkaWasKilled)
+  }
 }
 function readRegister(reader: Reader, end: number): Register {
   let brokerId = 0
@@ -201,6 +214,8 @@ function readRegister(reader: Reader, end: number): Register {
   let previousBrokerEpoch = 0
   let storageId = ''
   let features = ''
+  let kafkaIncarnationId = ''
+  let kafkaWasKilled = false
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -231,12 +246,18 @@ function readRegister(reader: Reader, end: number): Register {
       case 74:
         features = reader.string()
         break
+      case 82:
+        kafkaIncarnationId = reader.string()
+        break
+      case 88:
+        kafkaWasKilled = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { brokerId, incarnationId, rpcHost, rpcPort, listeners, rack, previousBrokerEpoch, storageId, features }
+  return { brokerId, incarnationId, rpcHost, rpcPort, listeners, rack, previousBrokerEpoch, storageId, features, kafkaIncarnationId, kafkaWasKilled }
 }
 export const Register: Codec<Register, RegisterInput> = codec({ size: sizeRegister, write: writeRegister, read: readRegister })
 
@@ -1391,17 +1412,21 @@ export interface QuorumStateRequest {
   readonly directoryId: string
   readonly host: string
   readonly port: number
+  /** Asks for the records of kafka_metadata too. */
+  readonly wantsKafkaRecords: boolean
 }
 export interface QuorumStateRequestInput {
   readonly directoryId?: string | undefined
   readonly host?: string | undefined
   readonly port?: number | undefined
+  readonly wantsKafkaRecords?: boolean | undefined
 }
 function sizeQuorumStateRequest(message: QuorumStateRequestInput): number {
   let size = 0
   if (message.directoryId !== undefined && message.directoryId !== '') size += 1 + sizeString(message.directoryId)
   if (message.host !== undefined && message.host !== '') size += 1 + sizeString(message.host)
   if (message.port !== undefined && message.port !== 0) size += 1 + sizeUint32(message.port)
+  if (message.wantsKafkaRecords !== undefined && message.wantsKafkaRecords !== false) size += 1 + 1
   return size
 }
 function writeQuorumStateRequest(message: QuorumStateRequestInput, writer: WireWriter): void {
@@ -1414,11 +1439,15 @@ function writeQuorumStateRequest(message: QuorumStateRequestInput, writer: WireW
   if (message.port !== undefined && message.port !== 0) {
     writer.uint32(24).uint32(message.port)
   }
+  if (message.wantsKafkaRecords !== undefined && message.wantsKafkaRecords !== false) {
+    writer.uint32(32).bool(message.wantsKafkaRecords)
+  }
 }
 function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest {
   let directoryId = ''
   let host = ''
   let port = 0
+  let wantsKafkaRecords = false
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1431,14 +1460,72 @@ function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest
       case 24:
         port = reader.uint32()
         break
+      case 32:
+        wantsKafkaRecords = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { directoryId, host, port }
+  return { directoryId, host, port, wantsKafkaRecords }
 }
 export const QuorumStateRequest: Codec<QuorumStateRequest, QuorumStateRequestInput> = codec({ size: sizeQuorumStateRequest, write: writeQuorumStateRequest, read: readQuorumStateRequest })
+
+/** A controller's copy of the metadata of the Apache Kafka cluster that was taken over, and where its log ended. */
+export interface KafkaMetadata {
+  readonly epoch: number
+  readonly endOffset: number
+  /** A MetadataBatch; empty unless it was asked for. */
+  readonly records: Buffer
+}
+export interface KafkaMetadataInput {
+  readonly epoch?: number | undefined
+  readonly endOffset?: number | undefined
+  readonly records?: Uint8Array | undefined
+}
+function sizeKafkaMetadata(message: KafkaMetadataInput): number {
+  let size = 0
+  if (message.epoch !== undefined && message.epoch !== 0) size += 1 + sizeInt32(message.epoch)
+  if (message.endOffset !== undefined && message.endOffset !== 0) size += 1 + sizeSint64(message.endOffset)
+  if (message.records !== undefined && message.records.length > 0) size += 1 + sizeBytes(message.records)
+  return size
+}
+function writeKafkaMetadata(message: KafkaMetadataInput, writer: WireWriter): void {
+  if (message.epoch !== undefined && message.epoch !== 0) {
+    writer.uint32(8).int32(message.epoch)
+  }
+  if (message.endOffset !== undefined && message.endOffset !== 0) {
+    writer.uint32(16).sint64(message.endOffset)
+  }
+  if (message.records !== undefined && message.records.length > 0) {
+    writer.uint32(26).bytes(message.records)
+  }
+}
+function readKafkaMetadata(reader: Reader, end: number): KafkaMetadata {
+  let epoch = 0
+  let endOffset = 0
+  let records: Buffer = noBytes
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        epoch = reader.int32()
+        break
+      case 16:
+        endOffset = readSint64(reader)
+        break
+      case 26:
+        records = readBytes(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { epoch, endOffset, records }
+}
+export const KafkaMetadata: Codec<KafkaMetadata, KafkaMetadataInput> = codec({ size: sizeKafkaMetadata, write: writeKafkaMetadata, read: readKafkaMetadata })
 
 export interface QuorumNode {
   readonly nodeId: number
@@ -1526,6 +1613,7 @@ export interface QuorumStateResponse {
   readonly nodeId: number
   /** The nodes with which this one would begin a quorum; none when it does not know them yet, or is an older version. */
   readonly founders: readonly number[]
+  readonly kafkaMetadata: KafkaMetadata | undefined
 }
 export interface QuorumStateResponseInput {
   readonly empty?: boolean | undefined
@@ -1534,6 +1622,7 @@ export interface QuorumStateResponseInput {
   readonly members?: readonly QuorumNodeInput[] | undefined
   readonly nodeId?: number | undefined
   readonly founders?: readonly number[] | undefined
+  readonly kafkaMetadata?: KafkaMetadataInput | undefined
 }
 function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   let size = 0
@@ -1543,6 +1632,7 @@ function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   for (const one of message.members ?? []) size += 1 + sizeNested(sizeQuorumNode(one))
   if (message.nodeId !== undefined && message.nodeId !== 0) size += 1 + sizeInt32(message.nodeId)
   if (message.founders !== undefined && message.founders.length > 0) size += 1 + sizeNested(sizePacked(message.founders, sizeInt32))
+  if (message.kafkaMetadata !== undefined) size += 1 + sizeNested(sizeKafkaMetadata(message.kafkaMetadata))
   return size
 }
 function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: WireWriter): void {
@@ -1567,6 +1657,10 @@ function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: Wir
     writer.uint32(50).uint32(sizePacked(message.founders, sizeInt32))
     for (const one of message.founders) writer.int32(one)
   }
+  if (message.kafkaMetadata !== undefined) {
+    writer.uint32(58).uint32(sizeKafkaMetadata(message.kafkaMetadata))
+    writeKafkaMetadata(message.kafkaMetadata, writer)
+  }
 }
 function readQuorumStateResponse(reader: Reader, end: number): QuorumStateResponse {
   let empty = false
@@ -1575,6 +1669,7 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
   const members: QuorumNode[] = []
   let nodeId = 0
   const founders: number[] = []
+  let kafkaMetadata: KafkaMetadata | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1599,12 +1694,15 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
       case 50:
         for (const stop = readEnd(reader); reader.pos < stop; ) founders.push(reader.int32())
         break
+      case 58:
+        kafkaMetadata = readKafkaMetadata(reader, readEnd(reader))
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { empty, directoryId, firstVoters, members, nodeId, founders }
+  return { empty, directoryId, firstVoters, members, nodeId, founders, kafkaMetadata }
 }
 export const QuorumStateResponse: Codec<QuorumStateResponse, QuorumStateResponseInput> = codec({ size: sizeQuorumStateResponse, write: writeQuorumStateResponse, read: readQuorumStateResponse })
 

@@ -21,9 +21,18 @@ export interface HostConfig {
   readonly warnings: readonly string[]
 }
 
-/** Reads a `server.properties` for a whole host. Throws a ConfigFileError that lists everything that is wrong. */
-export function readHostConfig(file: string, text: string, sources: VariableSources): HostConfig {
-  const resolved = resolveVariables(parseProperties(text), sources)
+/**
+ * Reads a `server.properties` for a whole host, with `overrides` in place of its own settings. Throws a ConfigFileError that lists
+ * everything that is wrong.
+ */
+export function readHostConfig(
+  file: string,
+  text: string,
+  sources: VariableSources,
+  overrides: ProcessSettings = new Map()
+): HostConfig {
+  const written = resolveVariables(parseProperties(text), sources)
+  const resolved = { ...written, properties: changed(written.properties, overrides) }
   const found = checkProperties(file, resolved)
   const first = toNodeConfig(found, sources)
   const count = first.values['gregor.processes']

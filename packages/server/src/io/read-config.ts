@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs'
+import { parseProperties } from '@gregor/config'
+import { settingsAfterMigration } from '@gregor/migrate/io/start'
 import { ConfigFileError } from '../config/config-file.ts'
 import { decodeConfigFile } from '../config/decode-file.ts'
+import type { NodeConfig } from '../config/node-config.ts'
 import type { VariableSources } from '../config/variables.ts'
 import { type HostConfig, readHostConfig } from '../host/host-config.ts'
 import { warnOfUnserved } from './unserved-folders.ts'
@@ -20,9 +23,34 @@ export function readConfigOrExplain(file: string): HostConfig | undefined {
 
 /** Reads a `server.properties`, or says what is wrong and returns undefined. */
 export function readConfigOr(file: string, explain: (problem: string) => void): HostConfig | undefined {
-  try {
-    const host = readHostConfig(file, readFile(file), configSources)
+  return readOr(file, explain, (text) => {
+    const written = readHostConfig(file, text, configSources)
+    const { values } = written.file
+    const hasVoters = values['controller.quorum.voters'].length > 0
+    const moved = settingsAfterMigration({ ...written.file, cordonedDirs: values['cordoned.log.dirs'], hasVoters })
+    const host = moved.size === 0 ? written : readHostConfig(file, text, configSources, moved)
     return { ...host, warnings: [...host.warnings, ...warnOfUnserved(host)] }
+  })
+}
+
+/** Reads the file of a node of Apache Kafka, with the folders that Kafka uses. */
+export function readKafkaConfig(file: string, explain: (problem: string) => void): NodeConfig | undefined {
+  return readOr(file, explain, (text) => {
+    const keys = new Set(parseProperties(text).map(({ key }) => key))
+    if (keys.has('zookeeper.connect') && !keys.has('process.roles')) {
+      throw new Error('this node runs with ZooKeeper. Migrate its cluster to KRaft first, with Kafka 3.9')
+    }
+    return readHostConfig(file, text, configSources).file
+  })
+}
+
+function readOr<Config>(
+  file: string,
+  explain: (problem: string) => void,
+  read: (text: string) => Config
+): Config | undefined {
+  try {
+    return read(readFile(file))
   } catch (error) {
     if (error instanceof ConfigFileError) explain(error.message)
     else explain(`${file}: ${unreadable(error as NodeJS.ErrnoException)}`)

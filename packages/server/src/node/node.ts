@@ -19,7 +19,7 @@ import {
   prepareWithin,
   ShareStateClient
 } from '@gregor/broker'
-import { type ControllerNode, createControllerNode } from '@gregor/controller'
+import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
 import { GroupCoordinator, ShareCoordinator, type ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import { isDiskFailure, type LogManager, openLogManager } from '@gregor/log'
 import { internalTopics, type MetadataDelta, type MetadataRecord, supportedFeatures } from '@gregor/metadata'
@@ -75,6 +75,8 @@ export interface RunningNode {
 export interface RunningNodeOptions {
   readonly config: NodeConfig
   readonly platform: Platform
+  /** Set when its folders come from Apache Kafka. */
+  readonly takenOver?: TakenOver | undefined
   /** Called on a failure after which the process must end. */
   readonly onFailure: (error: Error) => void
 }
@@ -87,7 +89,7 @@ const identityWaitMs = 10_000
 const requestGraceMs = 1000
 
 /** Creates the parts of a node, connects them to each other and to the platform, and starts them in the right order. */
-export async function runNode({ config, platform, onFailure }: RunningNodeOptions): Promise<RunningNode> {
+export async function runNode({ config, platform, takenOver, onFailure }: RunningNodeOptions): Promise<RunningNode> {
   // Whatever can prevent the start is checked before anything in the folders is changed.
   const { identities, unreadable } = await readIdentities({ config, platform })
   const metadataLog = await openMetadataLog(config, platform, identities)
@@ -97,7 +99,7 @@ export async function runNode({ config, platform, onFailure }: RunningNodeOption
   })
   for (const [folder, error] of unreadable) logs.failDir(folder, error)
   const firstUsers = await readFirstUsers({ config, platform, identities })
-  const node = new Node({ config, platform, logs, identities, metadataLog, firstUsers, onFailure })
+  const node = new Node({ config, platform, logs, identities, metadataLog, firstUsers, takenOver, onFailure })
   const closeLogs = (): Promise<void> => logs.close({ brokerEpoch: node.lastBrokerEpoch })
   try {
     await node.start()
@@ -182,6 +184,7 @@ class Node {
   readonly #logs: LogManager
   readonly #metadataLog: MetadataLog
   readonly #firstUsers: readonly MetadataRecord[]
+  readonly #takenOver: TakenOver | undefined
   readonly #onFailure: (error: Error) => void
   readonly #retry: ShortageRetry
   readonly #http: LazyHttp
@@ -212,6 +215,7 @@ class Node {
     readonly identities: readonly FolderIdentity[]
     readonly metadataLog: MetadataLog
     readonly firstUsers: readonly MetadataRecord[]
+    readonly takenOver: TakenOver | undefined
     readonly onFailure: (error: Error) => void
   }) {
     this.#config = options.config
@@ -219,6 +223,7 @@ class Node {
     this.#logs = options.logs
     this.#metadataLog = options.metadataLog
     this.#firstUsers = options.firstUsers
+    this.#takenOver = options.takenOver
     this.#identities = options.identities.filter(({ folder }) => !options.logs.offlineDirs.includes(folder))
     this.#onFailure = options.onFailure
     this.#retry = new ShortageRetry(options.platform)
@@ -478,6 +483,7 @@ class Node {
       storage: this.#metadataLog.storage,
       directoryId: this.#metadataLog.directoryId,
       firstUsers: this.#firstUsers,
+      takenOver: this.#takenOver,
       registers: roles.broker,
       onReadmitted: () => this.#noteNewDirectory(),
       onMember: () => this.#noteIdentity({ quorumMember: true }),

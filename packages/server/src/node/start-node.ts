@@ -2,6 +2,7 @@ import { type LoggerTree, ShortageRetry } from '@gregor/base'
 import { createKafkaListener, LogLimiter } from '@gregor/broker'
 import { createLevelRaftStorage } from '@gregor/controller'
 import { claimFolders, type FolderLocks, nodeFileSystem, nodeFolderLocks } from '@gregor/log'
+import { openTakenOver, refuseKafkaFolder } from '@gregor/migrate/io/start'
 import { prepareZstd } from '@gregor/protocol'
 import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
 import { watchCertificates } from '@gregor/tls'
@@ -11,7 +12,6 @@ import { warnOfUnreachable } from '../io/advertised-check.ts'
 import { BatchPreparer } from '../io/batch-preparer.ts'
 import { checkPorts } from '../io/check-ports.ts'
 import { CompactionThread } from '../io/compaction-thread.ts'
-import { refuseKafkaFolder } from '../io/kafka-folder.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
 import { type NodeTls, openTls } from '../io/open-tls.ts'
 import { followStores } from './follow-stores.ts'
@@ -92,6 +92,7 @@ async function startOnFolders(
   locks: FolderLocks
 ): Promise<GregorNode> {
   const logger = loggers.root
+  const takenOver = await openTakenOver(config, logger)
   await prepareZstd()
   const metrics = createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: ownsProcess })
   let node: RunningNode | undefined
@@ -142,6 +143,7 @@ async function startOnFolders(
     const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
     node = await runNode({
       config,
+      takenOver,
       platform: hostPlatform({
         loggers,
         metrics,

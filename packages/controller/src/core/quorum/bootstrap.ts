@@ -1,6 +1,12 @@
 import type { BrokerId } from '@gregor/base'
 import type { QuorumMember } from '@gregor/metadata'
 
+/** Where a copy of Apache Kafka's metadata log ends. */
+export interface KafkaPosition {
+  readonly epoch: number
+  readonly endOffset: number
+}
+
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
@@ -13,6 +19,8 @@ export interface QuorumState {
   readonly members: readonly QuorumMember[]
   /** The voters with which it would start a quorum; none when it does not know them yet, or is of an older version. */
   readonly founders: readonly BrokerId[]
+  /** Where its copy of Apache Kafka's metadata ends, if its folders were taken over from a controller. */
+  readonly kafkaPosition?: KafkaPosition | undefined
 }
 
 /** A node without a metadata log, and the voters in its config. */

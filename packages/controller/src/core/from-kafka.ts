@@ -1,0 +1,59 @@
+import type { BrokerId } from '@gregor/base'
+import type { BrokerRegistration, PartitionImage, PartitionRecord } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { refusal, type Refusal } from './outcome.ts'
+import { changePartition } from './partition-change.ts'
+import { canLead, type ControllerState } from './state.ts'
+import { partitionRules, topicRules } from './topic-rules.ts'
+
+/** The last run in Apache Kafka of a broker whose folders `gregor migrate` has taken over. */
+export interface KafkaRun {
+  /** As in the imported metadata (`kafkaIncarnationId`). */
+  readonly incarnationId: string
+  /** It did not shut down, so its logs may lack what was not flushed. */
+  readonly wasKilled: boolean
+}
+
+/**
+ * The imported metadata says which replicas are complete. That is true only of the folders with which a broker last ran in Kafka:
+ * an empty folder, a backup or the folder of another cluster would be elected in their place.
+ */
+export function wrongFolders(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
+  if (run?.incarnationId === awaited.incarnationId) return undefined
+  const { id } = awaited
+  const problem =
+    run === undefined
+      ? `This cluster was taken over from Apache Kafka, but the folders of broker ${id} were not`
+      : `The folders of broker ${id} are not those with which it last ran in the Kafka cluster that was taken over: they are older, newer or of another cluster`
+  return refusal(
+    ErrorCode.INVALID_REGISTRATION,
+    `${problem}. Delete the folders that Gregor has used on that host, and run \`gregor migrate\` there on those of Kafka. ` +
+      `If they are lost, give up the broker: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\``
+  )
+}
+
+/**
+ * An imported partition waits for its last leader, whose log is the longest: that is its only eligible replica. The others that
+ * have every committed record are listed as last known. A broker that was killed gives way to those that were not (KIP-966).
+ */
+export function giveWay(state: ControllerState, killed: BrokerId): PartitionRecord[] {
+  const rules = topicRules(state.image, state.config)
+  const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
+  return Array.from(state.image.partitionsOf(killed)).flatMap((partition) => {
+    const conditions = partitionRules(state.image, partition, rules(partition.topic), mayLead)
+    if (partition.isr.length > 0) return changePartition(partition, { untrusted: killed }, conditions) ?? []
+    const changed = behindOthers(partition, killed)
+    return changed === undefined ? [] : changePartition({ ...partition, ...changed }, { newVersion: true }, conditions)!
+  })
+}
+
+/** If all were killed, this ends with the last leader as the only eligible replica, in whatever order they register. */
+function behindOthers(
+  { elr, lastKnownElr }: PartitionImage,
+  killed: BrokerId
+): Pick<PartitionImage, 'elr' | 'lastKnownElr'> | undefined {
+  if (!elr.includes(killed) && !lastKnownElr.includes(killed)) return undefined
+  const others = (brokers: readonly BrokerId[]): BrokerId[] => brokers.filter((broker) => broker !== killed)
+  if (others(elr).length > 0) return { elr: others(elr), lastKnownElr: others(lastKnownElr) }
+  return others(lastKnownElr).length > 0 ? { elr: others(lastKnownElr), lastKnownElr: [killed] } : undefined
+}

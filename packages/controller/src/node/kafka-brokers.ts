@@ -1,0 +1,26 @@
+import { type Logger, NO_BROKER, type Scheduler, type Timer } from '@gregor/base'
+import { isAwaitedFromKafka, type MetadataImage } from '@gregor/metadata'
+
+/** Time for the brokers of other hosts to start. */
+const patienceMs = 10_000
+
+/** Names the brokers that do not come over from Apache Kafka. Undefined when none is awaited. */
+export function warnOfAwaitedBrokers(
+  image: MetadataImage,
+  { scheduler, logger }: { readonly scheduler: Scheduler; readonly logger: Logger }
+): Timer | undefined {
+  const awaited = () => [...image.brokers.keys()].filter((broker) => isAwaitedFromKafka(image, broker))
+  if (awaited().length === 0) return undefined
+  return scheduler.after(patienceMs, () => {
+    for (const broker of awaited()) {
+      const waiting = [...image.partitionsOf(broker)].filter(
+        ({ leader, elr }) => leader === NO_BROKER && elr.includes(broker)
+      )
+      logger.warn(
+        { broker, partitions: waiting.length },
+        `broker ${broker} of the Kafka cluster is missing. It has the newest records of ${waiting.length} ${waiting.length === 1 ? 'partition' : 'partitions'}, and no other broker leads those. ` +
+          'Run `gregor migrate` on its host, and start Gregor there'
+      )
+    }
+  })
+}

@@ -1,0 +1,52 @@
+import type { BrokerId } from '@gregor/base'
+import { decodeMetadataBatch, type QuorumMember } from '@gregor/metadata'
+import type { KafkaRun } from '../core/from-kafka.ts'
+import type { KafkaPosition } from '../core/quorum/bootstrap.ts'
+import { chooseKafkaMetadata } from '../core/quorum/kafka-metadata.ts'
+import type { QuorumClient } from './quorum-client.ts'
+
+/** What `gregor migrate` has left in the folders of a node. */
+export interface TakenOver {
+  /** Of a broker. */
+  readonly run: KafkaRun | undefined
+  /** Of a controller: its copy of Kafka's metadata, as a batch of records. */
+  readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
+}
+
+/** What a new quorum begins with. */
+export type FirstMetadata =
+  | { readonly type: 'none' }
+  | { readonly type: 'wait'; readonly why: string }
+  | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
+
+/** Gets the newest copy of Kafka's metadata from the first voters. Throws when the folders of this node contradict it. */
+export async function fetchFirstMetadata(
+  self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
+  firstVoters: readonly QuorumMember[],
+  client: Pick<QuorumClient, 'heard' | 'askKafkaMetadata'>
+): Promise<FirstMetadata> {
+  const { nodeId, takenOver } = self
+  const choice = chooseKafkaMetadata({ nodeId, kafkaPosition: takenOver?.metadata }, firstVoters, client.heard)
+  if (choice.type !== 'newest') return choice
+  const from = choice.nodeId
+  const records = from === nodeId ? await takenOver!.metadata!.read() : await client.askKafkaMetadata(from)
+  if (records === undefined) return { type: 'wait', why: `node ${from} has the newest copy, but has not sent it` }
+  if (contradicts(records, nodeId, takenOver?.run)) {
+    throw new Error(
+      `the folders of this node do not fit to the newest metadata of Kafka, which node ${from} has: those of one of the two ` +
+        'are a backup, or belong to another cluster. Correct the folders of Kafka, and run `gregor migrate` on that host again'
+    )
+  }
+  return { type: 'imported', records, from }
+}
+
+/** Whether the metadata knows another last run of this node's broker than its folders. */
+function contradicts(records: Uint8Array, nodeId: BrokerId, run: KafkaRun | undefined): boolean {
+  if (run === undefined) return false
+  return !decodeMetadataBatch(records).some(
+    (record) =>
+      record.type === 'registerBroker' &&
+      record.registration.id === nodeId &&
+      record.registration.incarnationId === run.incarnationId
+  )
+}

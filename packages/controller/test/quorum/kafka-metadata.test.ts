@@ -1,0 +1,41 @@
+import { BrokerEpoch, BrokerId } from '@gregor/base'
+import { encodeMetadataBatch } from '@gregor/metadata'
+import { describe, expect, test } from '@jest/globals'
+import { fetchFirstMetadata } from '../../src/quorum/kafka-metadata.ts'
+
+const [self, other] = [BrokerId(1), BrokerId(2)]
+const voters = [self, other].map((nodeId) => ({ nodeId, directoryId: 'dir', host: '', port: 0, voter: true }))
+const state = { nodeId: other, directoryId: 'dir', empty: true, firstVoters: [], members: [], founders: [] }
+const heard = new Map([[other, { ...state, kafkaPosition: { epoch: 1, endOffset: 20 } }]])
+const address = { endpoints: [], rpcHost: '', rpcPort: 0, rack: undefined }
+const registration = {
+  id: self,
+  incarnationId: 'last',
+  epoch: BrokerEpoch(0),
+  fenced: true,
+  inControlledShutdown: false,
+  ...address
+}
+const newest = encodeMetadataBatch([{ type: 'registerBroker', registration }])
+
+function fetchAfter(incarnationId: string, answer: Buffer | undefined) {
+  const metadata = { epoch: 1, endOffset: 10, read: () => Promise.resolve(Buffer.alloc(0)) }
+  const takenOver = { run: { incarnationId, wasKilled: false }, metadata }
+  return fetchFirstMetadata({ nodeId: self, takenOver }, voters, {
+    heard,
+    askKafkaMetadata: () => Promise.resolve(answer)
+  })
+}
+
+describe("a voter whose copy of Kafka's metadata is older", () => {
+  test('takes the newest one, and waits while that does not come', async () => {
+    expect(await fetchAfter('last', newest)).toEqual({ type: 'imported', records: newest, from: other })
+    expect(await fetchAfter('last', undefined)).toMatchObject({ type: 'wait' })
+  })
+
+  test('refuses one that knows another run of its broker', async () => {
+    await expect(fetchAfter('earlier', newest)).rejects.toThrow(
+      'do not fit to the newest metadata of Kafka, which node 2 has'
+    )
+  })
+})

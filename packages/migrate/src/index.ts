@@ -1,0 +1,3 @@
+export { migrate } from './io/migrate.ts'
+export { MigrationRefused } from './refusal.ts'
+export { outcomeText, type Plan, planText } from './summary.ts'

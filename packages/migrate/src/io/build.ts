@@ -1,0 +1,146 @@
+import { constants, existsSync } from 'node:fs'
+import { copyFile, link, mkdir, readdir, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { Offset, type Random, randomUuid } from '@gregor/base'
+import {
+  CLEAN_SHUTDOWN_FILE,
+  CLEANER_OFFSET_FILE,
+  type FolderLock,
+  forEachBounded,
+  formatCleanShutdown,
+  formatOffsetCheckpoint,
+  HIGH_WATERMARK_FILE,
+  LOG_START_FILE,
+  LOG_SUFFIX,
+  nodeFileSystem,
+  nodeFolderLocks,
+  offsetFileName,
+  RECOVERY_POINT_FILE,
+  syncPath
+} from '@gregor/log'
+import { type BorrowedSegment, gregorFolderOf, type Marker, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
+import type { FoundLog } from '../plan/found.ts'
+import type { DirPlan, LogPlan } from '../plan/plan-files.ts'
+import { LOGS_AT_ONCE } from './read-log-dir.ts'
+import { isNoContent } from './targets.ts'
+
+export interface Build {
+  /** That of the metadata log first. */
+  readonly dirs: readonly DirPlan[]
+  readonly nodeId: number
+  readonly clusterId: string
+  readonly origin: Origin
+  /** Of a controller: the encoded metadata. */
+  readonly records: Uint8Array | undefined
+  readonly random: Random
+  /** Called when the folders are locked, and again before they count. Throws if they must not be built. */
+  readonly check: () => Promise<void>
+}
+
+/** Builds Gregor's folders. They count only when the last marker is durable. After a failure nothing is left of them. */
+export async function buildFolders(build: Build): Promise<void> {
+  const targets = build.dirs.map(({ path }) => gregorFolderOf(path))
+  const created = targets.filter((target) => !existsSync(target))
+  const locks: FolderLock[] = []
+  try {
+    for (const target of targets) {
+      await nodeFileSystem.makeFolder(target)
+      locks.push(await nodeFolderLocks.acquire(target))
+    }
+    await build.check()
+    await fillFolders(build).catch(async (error: unknown) => {
+      for (const target of targets) await clear(target, { keepsMarker: false })
+      throw error
+    })
+  } finally {
+    for (const lock of locks) await lock.release()
+    for (const target of created.slice(0, locks.length)) await removeIfUnused(target)
+  }
+}
+
+async function fillFolders(build: Build): Promise<void> {
+  const { dirs, origin, records } = build
+  for (const { path } of dirs) await writeMarker(path, {})
+  for (const { path } of dirs) await clear(gregorFolderOf(path), { keepsMarker: true })
+  const borrowed: BorrowedSegment[][] = []
+  for (const dir of dirs) borrowed.push(await fillFolder(dir, build))
+  if (records !== undefined) {
+    // It has the keys of users.
+    const path = join(gregorFolderOf(dirs[0]!.path), RECORDS_FILE)
+    await writeFile(path, records, { mode: 0o600 })
+    await syncPath(path)
+  }
+  await build.check()
+  for (const [index, { path }] of [...dirs.entries()].toReversed())
+    await writeMarker(path, { origin, borrowed: borrowed[index]! })
+}
+
+function writeMarker(kafkaFolder: string, marker: Marker): Promise<void> {
+  return nodeFileSystem.replaceFile(
+    join(gregorFolderOf(kafkaFolder), MARKER_FILE),
+    `${JSON.stringify(marker, undefined, 2)}\n`
+  )
+}
+
+async function fillFolder(
+  { path, logs }: DirPlan,
+  { nodeId, clusterId, origin, random }: Build
+): Promise<BorrowedSegment[]> {
+  const target = gregorFolderOf(path)
+  const borrowed: BorrowedSegment[] = []
+  const failures: unknown[] = []
+  // Nothing may still be written when a failure is cleaned up.
+  await forEachBounded(logs, LOGS_AT_ONCE, async (plan) => {
+    if (failures.length === 0)
+      borrowed.push(...(await fillLog(path, plan).catch((error: unknown) => (failures.push(error), []))))
+  })
+  if (failures.length > 0) throw failures[0]
+  const checkpoint = (offsetOf: (log: FoundLog) => number | undefined): string => {
+    const known = logs.filter(({ log }) => offsetOf(log) !== undefined)
+    return formatOffsetCheckpoint(new Map(known.map(({ log }) => [log.name, Offset(offsetOf(log)!)])))
+  }
+  const files = {
+    [RECOVERY_POINT_FILE]: checkpoint((log) => log.endOffset ?? log.recoveryPoint),
+    [HIGH_WATERMARK_FILE]: checkpoint((log) => log.highWatermark),
+    [LOG_START_FILE]: checkpoint((log) => log.logStartOffset),
+    [CLEANER_OFFSET_FILE]: checkpoint((log) => log.cleanedOffset),
+    // Broker epochs begin anew.
+    ...(origin.run?.wasKilled === false && { [CLEAN_SHUTDOWN_FILE]: formatCleanShutdown(-1) }),
+    'meta.properties': `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`
+  }
+  for (const [name, text] of Object.entries(files)) await nodeFileSystem.replaceFile(join(target, name), text)
+  return borrowed
+}
+
+async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Promise<BorrowedSegment[]> {
+  const [from, to] = [join(kafkaDir, log.name), join(gregorFolderOf(kafkaDir), log.name)]
+  await mkdir(to)
+  for (const { name, how } of files) await (how === 'link' ? link : copy)(join(from, name), join(to, name))
+  if (borrowed !== undefined) await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })
+  await syncPath(to)
+  if (borrowed === undefined) return []
+  const { ino } = await stat(join(to, borrowed.name), { bigint: true })
+  return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
+}
+
+/** The file system shares the blocks if it can. Retention goes by the time of a file whose records have none. */
+async function copy(from: string, to: string): Promise<void> {
+  await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
+  const { atime, mtime } = await stat(from)
+  await utimes(to, atime, mtime)
+  await syncPath(to)
+}
+
+/** The marker goes last: without it, the rest would be somebody else's files. */
+async function clear(target: string, { keepsMarker }: { readonly keepsMarker: boolean }): Promise<void> {
+  const names = (await readdir(target)).filter((name) => !isNoContent(name) && name !== MARKER_FILE)
+  await forEachBounded(names, LOGS_AT_ONCE, (name) => rm(join(target, name), { recursive: true }))
+  if (!keepsMarker) await rm(join(target, MARKER_FILE), { force: true })
+}
+
+async function removeIfUnused(target: string): Promise<void> {
+  const names = await readdir(target)
+  if (!names.every(isNoContent)) return
+  for (const name of names) await rm(join(target, name))
+  await rmdir(target)
+}

@@ -1,0 +1,98 @@
+import { addressText, asError, type Random } from '@gregor/base'
+import { FolderLockedError } from '@gregor/log'
+import { encodeMetadataBatch } from '@gregor/metadata'
+import { Findings } from '../findings.ts'
+import type { Origin } from '../marker.ts'
+import type { KafkaNode } from '../node.ts'
+import { checkLogs } from '../plan/check-logs.ts'
+import { importMetadata } from '../plan/import-metadata.ts'
+import { planFiles } from '../plan/plan-files.ts'
+import { MigrationRefused, refuse } from '../refusal.ts'
+import { type Outcome, type Plan, planOf } from '../summary.ts'
+import { buildFolders } from './build.ts'
+import { kafkaLogEnd } from './markers.ts'
+import { checkStopped, type FoundNode, readNode } from './read-node.ts'
+import { canLinkFrom, checkDisks, findEarlierTry } from './targets.ts'
+
+export interface MigrateOptions {
+  readonly isDryRun: boolean
+  readonly random: Random
+  /** Called when all checks have passed, before anything is built. */
+  readonly onPlan: (plan: Plan) => void
+}
+
+/** Takes over the folders of one stopped node of Apache Kafka. Rejects with MigrationRefused, and has then changed nothing. */
+export async function migrate(node: KafkaNode, options: MigrateOptions): Promise<Outcome> {
+  try {
+    return await checkAndBuild(node, options)
+  } catch (error) {
+    throw explained(error)
+  }
+}
+
+async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: MigrateOptions): Promise<Outcome> {
+  await checkStopped(node)
+  const earlier = await findEarlierTry(node)
+  if (earlier === 'built') return 'already built'
+  if (earlier === 'in use') return 'in use'
+  const findings = new Findings()
+  if (earlier === 'unfinished') findings.note("An earlier try was interrupted. Gregor's folders are built anew")
+  if (earlier === 'outdated')
+    findings.note("Kafka has run since the last try, and Gregor has not. Gregor's folders are built anew")
+  const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
+  const found = await readNode(node, findings)
+  const { image, clusterId } = found
+  const records = importMetadata(image, { clusterId, values: node.values, random, findings })
+  checkLogs(image, node.nodeId, found.dirs, findings)
+  const linkable = []
+  for (const dir of found.dirs) linkable.push({ ...dir, canLink: await canLinkFrom(dir.path, { isDryRun }) })
+  const dirs = planFiles(image, linkable)
+  await checkDisks(dirs, findings)
+  findings.refuseIfAny()
+  onPlan(planOf({ node, clusterId, image, dirs, notes: findings.notes }))
+  if (isDryRun) return 'checked'
+  await buildFolders({
+    dirs,
+    nodeId: node.nodeId,
+    clusterId,
+    origin: originOf(node, found, logEnd),
+    records: node.roles.controller ? encodeMetadataBatch(records) : undefined,
+    random,
+    check: async () => {
+      await checkStopped(node)
+      const hasStarted = (kafkaLogEnd(node.metadataDir) ?? '') !== logEnd || (await findEarlierTry(node)) === 'in use'
+      if (hasStarted) refuse('Kafka or Gregor was started meanwhile. Stop it, and try again')
+    }
+  })
+  return 'built'
+}
+
+function originOf(
+  { metadataDir, roles, values }: KafkaNode,
+  { image, run, position }: FoundNode,
+  logEnd: string
+): Origin {
+  const listener = values['controller.listener.names'][0]?.toUpperCase()
+  const voters = image.voters.flatMap(
+    ({ endpoints }) => endpoints.find(({ name }) => name === listener) ?? endpoints[0] ?? []
+  )
+  return {
+    kafkaMetadataDir: metadataDir,
+    kafkaLogEnd: logEnd,
+    run,
+    position: roles.controller ? position : undefined,
+    voters: voters.map(addressText)
+  }
+}
+
+/** Failures of the disk are no bugs. */
+function explained(error: unknown): unknown {
+  const { code, message } = asError(error) as NodeJS.ErrnoException
+  if (error instanceof FolderLockedError)
+    return new MigrationRefused([`Gregor, or another \`gregor migrate\`, is running: ${message}`])
+  if (code === 'ENOSPC' || code === 'EDQUOT')
+    return new MigrationRefused([`There is no room left on the disk (${message}). Make room, and try again`])
+  if (code === 'EACCES' || code === 'EPERM')
+    return new MigrationRefused([`${message}. Try again as the user who runs Kafka`])
+  return code?.startsWith('E') === true && !code.startsWith('ERR_') ? new MigrationRefused([message]) : error
+}

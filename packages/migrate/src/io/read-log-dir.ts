@@ -1,0 +1,128 @@
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import {
+  CLEANER_OFFSET_FILE,
+  forEachBounded,
+  HIGH_WATERMARK_FILE,
+  LEADER_EPOCH_FILE,
+  LOG_START_FILE,
+  LOG_SUFFIX,
+  OFFSET_INDEX_ENTRY_BYTES,
+  OFFSET_INDEX_SUFFIX,
+  offsetFileName,
+  parseEpochCheckpoint,
+  parseOffsetCheckpoint,
+  parsePartitionFolder,
+  parsePartitionMetadata,
+  PARTITION_METADATA_FILE,
+  RECOVERY_POINT_FILE
+} from '@gregor/log'
+import {
+  BATCH_HEADER_BYTES,
+  lastOffsetOf,
+  MAGIC_V2,
+  magicOf,
+  batchBytesOf,
+  BATCH_OVERHEAD_BYTES
+} from '@gregor/protocol'
+import { KAFKA_METADATA_FOLDER } from '../marker.ts'
+import type { FoundDir, FoundLog } from '../plan/found.ts'
+import { offsetsOf } from '../plan/plan-files.ts'
+import { refuse, restartKafka } from '../refusal.ts'
+import { readBytes, scanFile } from './scan-file.ts'
+
+/** Partitions that are read or built at the same time. */
+export const LOGS_AT_ONCE = 16
+const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
+
+/** Reads names, sizes and small files of a log dir, and of each segment a few bytes. */
+export async function readLogDir(path: string, { isClean }: { readonly isClean: boolean }): Promise<FoundDir> {
+  const entries = await readdir(path, { withFileTypes: true })
+  const names = entries
+    .filter((entry) => !entry.isFile() && entry.name !== KAFKA_METADATA_FOLDER)
+    .map(({ name }) => name)
+  const [recoveryPoints, highWatermarks, starts, cleaned] = await Promise.all(
+    [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, LOG_START_FILE, CLEANER_OFFSET_FILE].map((name) =>
+      readCheckpoint(join(path, name))
+    )
+  )
+  const logs: FoundLog[] = []
+  await forEachBounded(names, LOGS_AT_ONCE, async (name) => {
+    const place = parsePartitionFolder(name)
+    if (place === undefined) return
+    logs.push({
+      name,
+      ...place,
+      ...(await readLog(join(path, name), isClean)),
+      recoveryPoint: recoveryPoints!.get(name) ?? 0,
+      highWatermark: highWatermarks!.get(name) ?? 0,
+      logStartOffset: starts!.get(name),
+      cleanedOffset: cleaned!.get(name)
+    })
+  })
+  const sorted = logs.toSorted((left, right) => (left.name < right.name ? -1 : 1))
+  return { path, logs: sorted, leftovers: names.filter((name) => leftoverName.test(name)) }
+}
+
+/** Undefined when there is no such file. */
+export function readText(path: string): Promise<string | undefined> {
+  return readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error
+    return undefined
+  })
+}
+
+async function readCheckpoint(path: string): Promise<ReadonlyMap<string, number>> {
+  const text = (await readText(path)) ?? ''
+  if (text === '') return new Map()
+  return parseOffsetCheckpoint(text) ?? refuse(`${path} is damaged. ${restartKafka}`)
+}
+
+async function readLog(
+  folder: string,
+  isClean: boolean
+): Promise<Pick<FoundLog, 'topicId' | 'files' | 'leaderEpoch' | 'endOffset'>> {
+  const names = (await readdir(folder)).toSorted()
+  const files = new Map(
+    await Promise.all(names.map(async (name) => [name, (await stat(join(folder, name))).size] as const))
+  )
+  const bases = offsetsOf({ files }, LOG_SUFFIX)
+  for (const base of bases) {
+    const name = offsetFileName(base, LOG_SUFFIX)
+    if (files.get(name)! > 0) await checkFormat(join(folder, name))
+  }
+  const epochs = parseEpochCheckpoint((await readText(join(folder, LEADER_EPOCH_FILE))) ?? '')
+  return {
+    topicId: parsePartitionMetadata((await readText(join(folder, PARTITION_METADATA_FILE))) ?? ''),
+    files,
+    leaderEpoch: epochs?.at(-1)?.epoch ?? -1,
+    endOffset: isClean ? await findEnd(folder, bases.at(-1), files) : undefined
+  }
+}
+
+/** Formats have only become newer within a log, so the first batch of a segment tells. */
+async function checkFormat(path: string): Promise<void> {
+  const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
+  const magic = magicOf(header)
+  // A preallocated segment begins with zeros.
+  if (magic >= MAGIC_V2 || batchBytesOf(header) === BATCH_OVERHEAD_BYTES) return
+  refuse(
+    `${path} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
+      'Delete the old records in Kafka, or copy the topic, which writes them in the present format'
+  )
+}
+
+/** The offset behind the last batch, read from the last entry of the index on. */
+async function findEnd(folder: string, base: number | undefined, files: FoundLog['files']): Promise<number> {
+  if (base === undefined) return 0
+  const [path, index] = [join(folder, offsetFileName(base, LOG_SUFFIX)), offsetFileName(base, OFFSET_INDEX_SUFFIX)]
+  const indexBytes = files.get(index) ?? 0
+  const from =
+    indexBytes < OFFSET_INDEX_ENTRY_BYTES ? 0 : (await readBytes(join(folder, index), indexBytes - 4, 4)).readUInt32BE()
+  let end = base
+  const tornAt = await scanFile(path, from, (buffer, at) => (end = lastOffsetOf(buffer, at) + 1))
+  if (tornAt === undefined && (from === 0 || end > base)) return end
+  return refuse(
+    `${path} has no valid batch at byte ${tornAt ?? from}, although Kafka has shut down in order. Restore the file, or let Kafka copy this replica anew`
+  )
+}

@@ -1,0 +1,68 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { asError } from '@gregor/base'
+import { LOG_SUFFIX, offsetFileName, parseOffsetFileName } from '@gregor/log'
+import { readBatchHeader } from '@gregor/protocol'
+import type { KafkaImage } from '../kafka/kafka-image.ts'
+import { MetadataReplay } from '../kafka/replay.ts'
+import { KAFKA_METADATA_FOLDER } from '../marker.ts'
+import { MigrationRefused, refuse, restartKafka } from '../refusal.ts'
+import { scanFile } from './scan-file.ts'
+
+/** A node's copy of Kafka's metadata. */
+export interface KafkaMetadata {
+  readonly image: KafkaImage
+  readonly position: { readonly epoch: number; readonly endOffset: number }
+  /** The last file with batches, and the time of the last one. */
+  readonly lastWrite: { readonly path: string; readonly timestampMs: number } | undefined
+}
+
+const snapshotName = /^(\d{20})-(\d{10})\.checkpoint$/
+
+/** Reads the newest snapshot and the log behind it. Refuses whatever is torn or missing: it may be anything. */
+export async function readMetadataLog(metadataDir: string): Promise<KafkaMetadata> {
+  const folder = join(metadataDir, KAFKA_METADATA_FOLDER)
+  const names = (await readdir(folder)).toSorted()
+  const replay = new MetadataReplay()
+  const [snapshot, end = 0, epoch = 0] =
+    snapshotName.exec(names.findLast((name) => snapshotName.test(name)) ?? '') ?? []
+  if (snapshot !== undefined) {
+    await readFile(join(folder, snapshot), (buffer, at) => replay.batch(buffer, at))
+    if (!replay.hasSeenFooter) damaged(`${join(folder, snapshot)} lacks its end`)
+  }
+  let position = { epoch: Number(epoch), endOffset: Number(end) }
+  let lastWrite: KafkaMetadata['lastWrite']
+  const bases = names.flatMap((name) => parseOffsetFileName(name, LOG_SUFFIX) ?? [])
+  for (const base of bases.filter((_, index) => (bases[index + 1] ?? Infinity) > Number(end))) {
+    const path = join(folder, offsetFileName(base, LOG_SUFFIX))
+    await readFile(path, (buffer, at) => {
+      const { baseOffset, lastOffset, leaderEpoch, maxTimestamp } = readBatchHeader(buffer, at)
+      lastWrite = { path, timestampMs: maxTimestamp }
+      if (lastOffset < position.endOffset) return
+      if (baseOffset > position.endOffset)
+        damaged(`offsets ${position.endOffset} to ${baseOffset - 1} are missing in ${folder}`)
+      replay.batch(buffer, at, position.endOffset)
+      position = { epoch: leaderEpoch, endOffset: lastOffset + 1 }
+    })
+  }
+  if (position.endOffset === 0) refuse(`Kafka's metadata log in ${folder} is empty. ${restartKafka}`)
+  return { image: replay.image, position, lastWrite }
+}
+
+async function readFile(path: string, onBatch: (buffer: Buffer, at: number) => void): Promise<void> {
+  const tornAt = await scanFile(path, 0, (buffer, at) => {
+    try {
+      onBatch(buffer, at)
+    } catch (error) {
+      if (error instanceof MigrationRefused) throw error
+      damaged(`${path} has a record that cannot be read (${asError(error).message})`)
+    }
+  })
+  if (tornAt !== undefined) damaged(`${path} has no valid batch at byte ${tornAt}`)
+}
+
+function damaged(how: string): never {
+  return refuse(
+    `Kafka's metadata log is torn or damaged: ${how}. Kafka can repair it from the other nodes. ${restartKafka}`
+  )
+}

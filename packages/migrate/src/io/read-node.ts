@@ -1,0 +1,124 @@
+import { existsSync } from 'node:fs'
+import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { parseProperties } from '@gregor/config'
+import { CLEAN_SHUTDOWN_FILE, LOCK_FILE, nodeFolderLocks, parseCleanShutdown } from '@gregor/log'
+import { kafkaIncarnationId } from '@gregor/metadata'
+import type { Findings } from '../findings.ts'
+import { KAFKA_METADATA_FOLDER, type Origin } from '../marker.ts'
+import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
+import type { FoundDir } from '../plan/found.ts'
+import { refuse, restartKafka } from '../refusal.ts'
+import { readLogDir, readText } from './read-log-dir.ts'
+import { type KafkaMetadata, readMetadataLog } from './read-metadata-log.ts'
+
+/** What a stopped node of Kafka has left. */
+export interface FoundNode extends KafkaMetadata {
+  readonly clusterId: string
+  readonly run: Origin['run']
+  readonly dirs: readonly FoundDir[]
+}
+
+/** Refuses while Kafka has its lock on one of the folders. */
+export async function checkStopped(node: KafkaNode): Promise<void> {
+  for (const folder of kafkaFoldersOf(node)) {
+    const lock = join(folder, LOCK_FILE)
+    if (existsSync(lock) && (await nodeFolderLocks.isHeld(lock))) {
+      refuse(
+        `Kafka is still running: a process has locked ${lock}. Stop all nodes of the cluster, wait until they have ended, and try again`
+      )
+    }
+  }
+}
+
+/** Reads the folders of a node. Nothing in them is opened for writing. */
+export async function readNode(node: KafkaNode, findings: Findings): Promise<FoundNode> {
+  const folders = kafkaFoldersOf(node)
+  const clusters = new Set<string>()
+  for (const folder of folders) clusters.add(await clusterOf(folder, node))
+  if (clusters.size > 1)
+    refuse(
+      `The folders ${folders.join(', ')} belong to different clusters (${[...clusters].join(', ')}). Correct log.dirs`
+    )
+  if (!existsSync(join(node.metadataDir, KAFKA_METADATA_FOLDER))) {
+    refuse(
+      `${node.metadataDir} has no ${KAFKA_METADATA_FOLDER}: Kafka has never run on it, or metadata.log.dir is wrong`
+    )
+  }
+  const logDirs = node.roles.broker ? node.logDirs : []
+  const markers = await Promise.all(logDirs.map((dir) => readText(join(dir, CLEAN_SHUTDOWN_FILE))))
+  const isClean = node.roles.broker ? !markers.includes(undefined) : !existsSync(join(node.metadataDir, LOCK_FILE))
+  const metadata = await readMetadataLog(node.metadataDir)
+  if (!isClean) await checkKilled(node, metadata, findings)
+  const run = node.roles.broker
+    ? lastRun(node, metadata, isClean ? markers.map((text) => parseCleanShutdown(text!)) : undefined)
+    : undefined
+  const dirs = await Promise.all(
+    folders.map(async (path) =>
+      logDirs.includes(path) ? readLogDir(path, { isClean }) : { path, logs: [], leftovers: [] }
+    )
+  )
+  return { ...metadata, clusterId: [...clusters][0]!, run, dirs }
+}
+
+async function clusterOf(folder: string, { nodeId }: KafkaNode): Promise<string> {
+  const path = join(folder, 'meta.properties')
+  const text = await readText(path)
+  if (text === undefined) {
+    refuse(
+      `${folder} has no data of Kafka: ${existsSync(folder) ? 'meta.properties is missing' : 'the folder does not exist'}. Run this on the host of node ${nodeId}, with all its disks mounted`
+    )
+  }
+  const values = new Map(parseProperties(text).map(({ key, value }) => [key, value]))
+  if (values.has('gregor.quorum.member'))
+    refuse(`${folder} is a folder of Gregor already. There is nothing to take over`)
+  if (values.get('version') === '0')
+    refuse(`${folder} is from Kafka with ZooKeeper. Migrate that cluster to KRaft first, with Kafka 3.9`)
+  if (values.get('node.id') !== String(nodeId)) {
+    refuse(
+      `${folder} belongs to node ${values.get('node.id')} according to ${path}, but node.id is ${nodeId}. Use the file of that node`
+    )
+  }
+  return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
+}
+
+/** Clocks of hosts differ a little, and a running cluster writes metadata twice a second. */
+const youngerThanRecordsMs = 1_000
+
+/**
+ * A Kafka that was killed has left all that it acknowledged. A copy that was made while it ran lacks what came afterwards, and the
+ * files look the same. But those of a copy were created after their last record.
+ */
+async function checkKilled(
+  { metadataDir }: KafkaNode,
+  { lastWrite }: KafkaMetadata,
+  findings: Findings
+): Promise<void> {
+  const bornMs = lastWrite === undefined ? 0 : (await stat(lastWrite.path)).birthtimeMs
+  if (bornMs === 0 || bornMs > lastWrite!.timestampMs - youngerThanRecordsMs) {
+    refuse(
+      `Kafka has not shut down on ${metadataDir}: the folder seems to be a copy that was made while Kafka ran, and may lack records that were acknowledged. ` +
+        'Stop Kafka in order, and take over the folders that it has left'
+    )
+  }
+  findings.note(
+    'Kafka was killed on this node. The first start checks the ends of its logs, and replicas that were shut down in order are preferred as leaders'
+  )
+}
+
+/** `cleanEpochs`: the broker epochs with which the log dirs were closed (KIP-966); undefined = they were not. */
+function lastRun(
+  { nodeId }: KafkaNode,
+  { image }: KafkaMetadata,
+  cleanEpochs: readonly number[] | undefined
+): Origin['run'] {
+  const broker = image.brokers.get(nodeId)
+  if (broker === undefined) refuse(`Kafka's metadata does not know broker ${nodeId}. ${restartKafka}`)
+  if (cleanEpochs?.some((epoch) => epoch !== broker.epoch)) {
+    refuse(
+      `The log dirs do not fit to Kafka's metadata log: they were closed in broker epoch ${[...new Set(cleanEpochs)].join(' and ')}, but it has ${broker.epoch}. ` +
+        `Something is from a backup or has lost its end, or the broker could not join its cluster at the last start. ${restartKafka}`
+    )
+  }
+  return { incarnationId: kafkaIncarnationId(broker.incarnationId), wasKilled: cleanEpochs === undefined }
+}

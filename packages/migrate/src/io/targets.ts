@@ -1,0 +1,109 @@
+import { constants, existsSync } from 'node:fs'
+import { access, link, readdir, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { groupBy, sizeText } from '@gregor/base'
+import { nodeFileSystem } from '@gregor/log'
+import type { Findings } from '../findings.ts'
+import { gregorFolderOf, MARKER_FILE } from '../marker.ts'
+import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
+import { type DirPlan, totalOf } from '../plan/plan-files.ts'
+import { refuse } from '../refusal.ts'
+import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
+
+/** What an empty folder of Gregor may have: from the file system, from locks, and from the write of a marker. */
+export const isNoContent = (name: string): boolean =>
+  name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
+
+/**
+ * What earlier tries have left. 'built' and 'in use' need nothing more. What is 'outdated' or 'unfinished' has no record of its own,
+ * and is built anew.
+ */
+export type EarlierTry = 'none' | 'unfinished' | 'outdated' | 'built' | 'in use'
+
+/** Refuses when Gregor's folders have something that only they have. */
+export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
+  const targets = kafkaFoldersOf(node).map(gregorFolderOf)
+  const markers = targets.map(readMarker)
+  for (const target of targets.filter((folder, index) => markers[index] === undefined && existsSync(folder))) {
+    if ((await readdir(target)).every(isNoContent)) continue
+    refuse(`${target} is the place for Gregor's data, but has other files. Move them away, and try again`)
+  }
+  const origin = markers[0]?.origin
+  const hasKafkaRun =
+    origin !== undefined && (kafkaLogEnd(node.metadataDir) ?? origin.kafkaLogEnd) !== origin.kafkaLogEnd
+  if (targets.some(hasRun)) {
+    if (origin !== undefined && !hasKafkaRun) return 'in use'
+    refuse(
+      `Gregor has run on ${targets.filter(hasRun).join(', ')}${hasKafkaRun ? ', and Kafka has run since the last migration' : ''}. Records that only Gregor took would be lost. ` +
+        "To begin again from Kafka's data, delete Gregor's folders on all hosts first"
+    )
+  }
+  if (hasKafkaRun) return 'outdated'
+  if (markers.every((marker) => marker?.origin !== undefined)) return 'built'
+  return markers.every((marker) => marker === undefined) ? 'none' : 'unfinished'
+}
+
+/** The folder of Gregor if it is there, else the one in which it will be. */
+function nearestFolder(kafkaFolder: string): string {
+  const target = gregorFolderOf(kafkaFolder)
+  return existsSync(target) ? target : dirname(target)
+}
+
+/**
+ * Checks that Gregor's folder can be built, and finds out whether hard links reach it. Only a try tells of two mounts of one file
+ * system, which a dry run does not make.
+ */
+export async function canLinkFrom(kafkaFolder: string, { isDryRun }: { readonly isDryRun: boolean }): Promise<boolean> {
+  const near = nearestFolder(kafkaFolder)
+  await access(near, constants.W_OK).catch(() =>
+    refuse(
+      `This user cannot write to ${near}. Create ${gregorFolderOf(kafkaFolder)} as an empty folder of the user who runs Kafka, and try again as that user`
+    )
+  )
+  if (isDryRun) return (await stat(kafkaFolder)).dev === (await stat(near)).dev
+  const probe = join(near, `.lock.link-${process.pid}`)
+  const isLinked = await link(join(kafkaFolder, 'meta.properties'), probe).then(
+    () => true,
+    () => false
+  )
+  await rm(probe, { force: true })
+  return isLinked
+}
+
+/** A file or folder takes at least this, and a broker needs some room to start. */
+const blockBytes = 4096
+const startBytes = 16 * 1024 * 1024
+
+/** Checks the room on each file system, and says what will be slow or surprising. */
+export async function checkDisks(plans: readonly DirPlan[], findings: Findings): Promise<void> {
+  const placed = await Promise.all(
+    plans.map(async (plan) => ({ plan, device: (await stat(nearestFolder(plan.path))).dev }))
+  )
+  for (const together of groupBy(placed, ({ device }) => device).values()) {
+    const needed = together.reduce((sum, { plan }) => sum + bytesNeeded(plan), startBytes)
+    const folders = together.map(({ plan }) => plan.path)
+    const free = await nodeFileSystem.freeBytes(nearestFolder(folders[0]!))
+    if (free >= needed) continue
+    findings.obstacle(
+      `There is no room for ${folders.map(gregorFolderOf).join(', ')}: ${sizeText(needed)} of free space are needed, but the disk has ${sizeText(free)}. ` +
+        'Make room, or let that name be a symbolic link to an empty folder on another disk'
+    )
+  }
+  for (const { path, canLink, logs } of plans) {
+    if (!canLink && logs.length > 0) {
+      findings.note(
+        `Hard links do not reach from ${path} to ${gregorFolderOf(path)}, which is on another file system or mount. All records are copied, which takes time`
+      )
+    }
+    const owner = (await stat(path)).uid
+    if (owner === (process.getuid?.() ?? owner)) continue
+    findings.note(
+      `${path} belongs to the user with id ${owner}. Before Gregor runs as that user: chown -R ${owner} ${gregorFolderOf(path)}`
+    )
+  }
+}
+
+function bytesNeeded(plan: DirPlan): number {
+  const { files, bytes } = totalOf(plan, 'copy')
+  return bytes + blockBytes * (files + plan.logs.length)
+}

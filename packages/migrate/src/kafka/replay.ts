@@ -1,0 +1,93 @@
+import { attributesOf, isControl, Reader, recordsOf } from '@gregor/protocol'
+import { refuse } from '../refusal.ts'
+import { changeBroker, registerBroker, setFenced, setVoters } from './broker-records.ts'
+import { KafkaImage } from './kafka-image.ts'
+import { addAcl, removeCredential, setConfig, setCredential, setQuota, setToken } from './setting-records.ts'
+import { addPartition, addTopic, changePartition, clearElr, removeTopic } from './topic-records.ts'
+
+type Apply = (image: KafkaImage, reader: Reader, version: number) => unknown
+
+const nothing: Apply = () => {}
+/** The states of a move from ZooKeeper in which ZooKeeper still counts (KIP-866). */
+const zooKeeperStates = [1, 2]
+
+/** The records of Kafka's metadata log by their keys: the newest version in Kafka 4.4, and what the record does. */
+const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: Apply]>> = {
+  0: [4, registerBroker],
+  1: [0, (image, reader) => image.brokers.delete(reader.int32())],
+  2: [0, addTopic],
+  3: [2, addPartition],
+  4: [0, setConfig],
+  5: [2, changePartition],
+  7: [0, (image, reader) => setFenced(image, reader, true)],
+  8: [0, (image, reader) => setFenced(image, reader, false)],
+  9: [0, removeTopic],
+  10: [0, setToken],
+  11: [0, setCredential],
+  12: [0, (image, reader) => image.features.set(reader.compactString(), reader.int16())],
+  14: [0, setQuota],
+  15: [0, setProducerIds],
+  17: [3, changeBroker],
+  18: [0, addAcl],
+  19: [0, (image, reader) => image.acls.delete(reader.uuid())],
+  20: [0, nothing], // NoOp
+  21: [0, (image, reader) => (image.isLeavingZooKeeper = zooKeeperStates.includes(reader.int8()))],
+  22: [0, removeCredential],
+  26: [0, (image, reader) => image.tokens.delete(reader.compactString())],
+  27: [0, nothing], // RegisterController
+  28: [0, clearElr],
+  29: [0, nothing] // UnregisterController
+}
+
+/** Records that enclose a change of several batches (KIP-868). */
+const transaction = { begin: 23, end: 24, abort: 25 }
+const control = { snapshotFooter: 4, voters: 6 }
+const batchBytesMax = 64 * 1024 * 1024
+
+function setProducerIds(image: KafkaImage, reader: Reader): void {
+  reader.int32() // BrokerId
+  reader.int64() // BrokerEpoch
+  image.nextProducerId = reader.int64()
+}
+
+/** Applies the batches of a snapshot, and then those of the log. A transaction without an end has no effect. */
+export class MetadataReplay {
+  readonly image = new KafkaImage()
+  hasSeenFooter = false
+  #held: (() => unknown)[] | undefined
+
+  /** Records below `fromOffset` are skipped. Throws when one is malformed. */
+  batch(buffer: Buffer, at: number, fromOffset = 0): void {
+    const isOfQuorum = isControl(attributesOf(buffer, at))
+    for (const { offset, key, value } of recordsOf(buffer, { at, decompressedBytesMax: batchBytesMax })) {
+      if (offset < fromOffset || value === null) continue
+      if (isOfQuorum) this.#control(key!.readInt16BE(2), new Reader(value))
+      else this.#record(new Reader(value))
+    }
+  }
+
+  #control(type: number, reader: Reader): void {
+    if (type === control.voters) setVoters(this.image, reader)
+    if (type === control.snapshotFooter) this.hasSeenFooter = true
+  }
+
+  #record(reader: Reader): void {
+    reader.uvarint() // the version of the frame
+    const [key, version] = [reader.uvarint(), reader.uvarint()]
+    if (key === transaction.begin) {
+      this.#held = []
+    } else if (key === transaction.end || key === transaction.abort) {
+      if (key === transaction.end) for (const change of this.#held ?? []) change()
+      this.#held = undefined
+    } else {
+      const [versionMax, apply] = recordTypes[key] ?? [-1, nothing]
+      if (version > versionMax) {
+        refuse(
+          `Kafka's metadata has a record of type ${key}, version ${version}, which is newer than Kafka 4.4. Use a newer version of Gregor`
+        )
+      }
+      if (this.#held === undefined) apply(this.image, reader, version)
+      else this.#held.push(() => apply(this.image, reader, version))
+    }
+  }
+}

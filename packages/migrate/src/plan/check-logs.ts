@@ -1,0 +1,64 @@
+import { groupBy } from '@gregor/base'
+import { LOG_SUFFIX, SWAP_SUFFIX } from '@gregor/log'
+import { type Findings, someOf } from '../findings.ts'
+import type { KafkaImage } from '../kafka/kafka-image.ts'
+import { restartKafka } from '../refusal.ts'
+import type { FoundDir, FoundLog } from './found.ts'
+import { completeReplicas } from './import-partition.ts'
+
+/** Checks that the logs of a broker are those that the metadata promises. The cluster elects them without another look. */
+export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly FoundDir[], findings: Findings): void {
+  const logs = dirs.flatMap((dir) => dir.logs)
+  const byName = groupBy(logs, ({ name }) => name)
+  const namesOf = (matches: (log: FoundLog) => boolean): string[] => logs.filter(matches).map(({ name }) => name)
+  const obstacle = (names: readonly string[], sentence: (names: string) => string): void => {
+    if (names.length > 0) findings.obstacle(`${sentence(someOf([...new Set(names)]))}. ${restartKafka}`)
+  }
+  obstacle(
+    trustedReplicas(image, nodeId).filter((name) => !byName.has(name)),
+    (names) => `This broker counts as having all records of ${names}, but no folder in log.dirs has them`
+  )
+  obstacle(
+    namesOf(({ name }) => byName.get(name)!.length > 1),
+    (names) => `Two log dirs have a folder of ${names}`
+  )
+  obstacle(
+    namesOf((log) => isAheadOf(image, log)),
+    (names) => `The log of ${names} is newer than Kafka's metadata log, which has lost its end`
+  )
+  obstacle(
+    namesOf(({ endOffset, recoveryPoint }) => endOffset !== undefined && endOffset < recoveryPoint),
+    (names) => `The log of ${names} is shorter than it was when Kafka stopped`
+  )
+  obstacle(namesOf(isHalfSwapped), (names) => `Kafka was interrupted while it replaced compacted segments of ${names}`)
+
+  const lagging = image.brokers.get(nodeId)?.lagging ?? []
+  if (lagging.length > 0)
+    findings.note(`The replicas of ${someOf(lagging)} were out of sync here. They catch up from their leaders`)
+  const leftovers = dirs.flatMap((dir) => dir.leftovers)
+  if (leftovers.length > 0)
+    findings.note(
+      `Folders of deleted topics, stray copies and unfinished moves between log dirs are left behind: ${someOf(leftovers)}`
+    )
+}
+
+/** The partitions for which a broker may be elected. */
+function trustedReplicas({ topics }: KafkaImage, nodeId: number): string[] {
+  return [...topics.values()].flatMap(({ name, partitions }) =>
+    partitions.flatMap((state, index) =>
+      [...completeReplicas(state), ...state.lastKnownElr].includes(nodeId) ? `${name}-${index}` : []
+    )
+  )
+}
+
+/** A broker acts only on metadata that its log has, and renames the folders of deleted topics at once. */
+function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, files }: FoundLog): boolean {
+  const state = topicId === undefined ? undefined : topics.get(topicId)?.partitions[partition]
+  if (state !== undefined) return leaderEpoch > state.leaderEpoch
+  return [...files].some(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0)
+}
+
+/** Kafka removes the file of the same name first. While that is there, the old segments are complete. */
+function isHalfSwapped({ files }: FoundLog): boolean {
+  return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))
+}

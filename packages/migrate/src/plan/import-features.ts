@@ -1,0 +1,34 @@
+import { featureRecord, features, gregorVersion, type MetadataRecord } from '@gregor/metadata'
+import type { Findings } from '../findings.ts'
+import type { KafkaImage } from '../kafka/kafka-image.ts'
+import { isMoving } from './import-partition.ts'
+
+/** The last `metadata.version` of Kafka 4.4. */
+const metadataVersionMax = 33
+/** Clients and stored records depend on these. The other features have one level in Gregor. */
+const imported = ['share.version', 'transaction.version']
+/** The level of `gregor.version` at which partitions can move. */
+const movesLevel = 2
+
+/** The levels of features (KIP-584) with which the cluster goes on. */
+export function importFeatures(image: KafkaImage, findings: Findings): MetadataRecord[] {
+  for (const [name, level] of image.features) {
+    const known = features.find((feature) => feature.name === name)
+    if (name === 'streams.version' && level > 0) {
+      findings.note(
+        'Gregor has no streams groups. Applications with group.protocol=streams must change to classic, and keep their offsets'
+      )
+    } else if (level > (name === 'metadata.version' ? metadataVersionMax : (known?.maxLevel ?? 0))) {
+      findings.obstacle(
+        `The cluster uses ${name} ${level}, which is newer than Kafka 4.4. Use a newer version of Gregor`
+      )
+    }
+  }
+  if (image.isLeavingZooKeeper)
+    findings.obstacle('The cluster still depends on ZooKeeper. Finish its migration to KRaft first')
+  const records = features
+    .filter(({ name }) => imported.includes(name))
+    .map((feature) => featureRecord(feature, image.features.get(feature.name) ?? 0))
+  const hasMoves = [...image.topics.values()].some(({ partitions }) => partitions.some(isMoving))
+  return hasMoves ? [...records, featureRecord(gregorVersion, movesLevel)] : records
+}

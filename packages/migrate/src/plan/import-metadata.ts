@@ -1,0 +1,107 @@
+import { BrokerEpoch, BrokerId, PartitionIndex, type Random, TopicId } from '@gregor/base'
+import type { BrokerConfigValues } from '@gregor/config'
+import {
+  kafkaIncarnationId,
+  type MetadataRecord,
+  quotaRecord,
+  scramCredentialRecord,
+  scramSecretRecord,
+  supportedFeatures,
+  tokenRecord
+} from '@gregor/metadata'
+import { type Findings, someOf } from '../findings.ts'
+import type { KafkaBroker, KafkaImage, KafkaTopic } from '../kafka/kafka-image.ts'
+import { importConfigs } from './import-configs.ts'
+import { importFeatures } from './import-features.ts'
+import { completeReplicas, importPartition } from './import-partition.ts'
+
+export interface ImportOptions {
+  readonly clusterId: string
+  /** The settings of this node, which limit those of groups. */
+  readonly values: BrokerConfigValues
+  readonly random: Random
+  readonly findings: Findings
+}
+
+/** Kafka's metadata as the first snapshot of a Gregor cluster. */
+export function importMetadata(
+  image: KafkaImage,
+  { clusterId, values, random, findings }: ImportOptions
+): MetadataRecord[] {
+  noteWhatIsDown(image, findings)
+  return [
+    { type: 'cluster', clusterId },
+    ...importFeatures(image, findings),
+    ...Array.from(image.brokers.values(), importBroker),
+    ...[...image.topics.values()].flatMap(importTopic),
+    ...importConfigs(image, values, findings),
+    ...importAccess(image, random, findings),
+    { type: 'producerIds', nextProducerId: image.nextProducerId }
+  ]
+}
+
+/** It is fenced until it registers, and only then is its port for other brokers known. */
+function importBroker({ id, incarnationId, endpoints, rack }: KafkaBroker): MetadataRecord {
+  const registration = {
+    id: BrokerId(id),
+    incarnationId: kafkaIncarnationId(incarnationId),
+    epoch: BrokerEpoch(0),
+    endpoints,
+    rpcHost: '',
+    rpcPort: 0,
+    rack,
+    features: supportedFeatures,
+    fenced: true,
+    inControlledShutdown: false
+  }
+  return { type: 'registerBroker', registration }
+}
+
+function importTopic({ id, name, partitions }: KafkaTopic): MetadataRecord[] {
+  const topicId = TopicId(id)
+  return [
+    { type: 'topic', topicId, name },
+    ...partitions.flatMap((state, index) => importPartition({ topicId, partition: PartitionIndex(index) }, state))
+  ]
+}
+
+function importAccess(
+  { acls, credentials, quotas, tokens }: KafkaImage,
+  random: Random,
+  findings: Findings
+): MetadataRecord[] {
+  const ranges = [...new Set([...acls.values()].map(({ host }) => host))].filter((host) => host.includes('/'))
+  if (ranges.length > 0) {
+    findings.obstacle(
+      `ACLs name the address ranges ${someOf(ranges)}, which Gregor would not match. Replace them in Kafka by single addresses`
+    )
+  }
+  return [
+    ...Array.from(acls.values(), (acl): MetadataRecord => ({ type: 'acl', acl })),
+    ...Array.from(credentials.values(), ({ user, mechanism, credential }) =>
+      scramCredentialRecord(user, mechanism, credential)
+    ),
+    ...(credentials.size > 0 ? [scramSecretRecord(random.bytes(32))] : []),
+    ...Array.from(quotas.values(), ({ entity, key, limit }) => quotaRecord(entity, key, limit)),
+    ...Array.from(tokens.values(), tokenRecord)
+  ]
+}
+
+function noteWhatIsDown({ brokers, topics }: KafkaImage, findings: Findings): void {
+  for (const { id, fenced, isShuttingDown } of brokers.values()) {
+    if (!fenced || isShuttingDown) continue
+    findings.note(
+      `Broker ${id} was down before Kafka stopped. Partitions that it led last stay offline until it is taken over too`
+    )
+  }
+  const offline = [...topics.values()].flatMap(({ name, partitions }) =>
+    partitions.flatMap((state, index) =>
+      completeReplicas(state).length + state.lastKnownElr.length === 0 ? `${name}-${index}` : []
+    )
+  )
+  if (offline.length > 0) {
+    findings.note(
+      `No replica of ${someOf(offline)} is known to be complete. As in Kafka, only an unclean election gives them a leader`
+    )
+  }
+}

@@ -1,0 +1,36 @@
+import { BrokerId, LeaderEpoch, NO_BROKER, PartitionEpoch, type PartitionIndex, type TopicId } from '@gregor/base'
+import { type MetadataRecord, replicasWhileMoving } from '@gregor/metadata'
+import type { KafkaPartition } from '../kafka/kafka-image.ts'
+
+/** The replicas that have every committed record. */
+export const completeReplicas = ({ isr, elr }: KafkaPartition): number[] => [...new Set([...isr, ...elr])]
+
+export const isMoving = ({ adding, removing }: KafkaPartition): boolean => adding.length + removing.length > 0
+
+/**
+ * A partition begins without a leader, and waits for its last one: only that log is sure to have what was acknowledged with acks=1.
+ * The other complete replicas are listed as last known, and lead if that broker was killed (`giveWay` of the controller).
+ */
+export function importPartition(
+  place: { readonly topicId: TopicId; readonly partition: PartitionIndex },
+  state: KafkaPartition
+): MetadataRecord[] {
+  const complete = completeReplicas(state)
+  // A snapshot names the last leader only as last known.
+  const last = [state.lastLeader, ...state.lastKnownElr].find((broker) => complete.includes(broker))
+  const except = (brokers: readonly number[]): BrokerId[] =>
+    state.replicas.filter((broker) => !brokers.includes(broker)).map(BrokerId)
+  const reassignment = { original: except(state.adding), target: except(state.removing) }
+  const partition: MetadataRecord = {
+    type: 'partition',
+    ...place,
+    replicas: replicasWhileMoving(reassignment),
+    isr: [],
+    elr: (last === undefined ? complete : [last]).map(BrokerId),
+    lastKnownElr: (complete.length > 0 ? complete : state.lastKnownElr).map(BrokerId),
+    leader: NO_BROKER,
+    leaderEpoch: LeaderEpoch(state.leaderEpoch + (state.leader === NO_BROKER ? 0 : 1)),
+    partitionEpoch: PartitionEpoch(state.partitionEpoch + 1)
+  }
+  return isMoving(state) ? [partition, { type: 'reassignment', ...place, reassignment }] : [partition]
+}

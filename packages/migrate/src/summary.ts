@@ -1,0 +1,107 @@
+import { sizeText } from '@gregor/base'
+import { counted } from './findings.ts'
+import type { KafkaImage } from './kafka/kafka-image.ts'
+import { gregorFolderOf } from './marker.ts'
+import type { KafkaNode } from './node.ts'
+import { isMoving } from './plan/import-partition.ts'
+import { type DirPlan, totalOf } from './plan/plan-files.ts'
+
+/** How `gregor migrate` has ended. 'checked' is a dry run; the last two are second tries, which change nothing. */
+export type Outcome = 'built' | 'checked' | 'already built' | 'in use'
+
+interface Total {
+  readonly files: number
+  readonly bytes: number
+}
+
+/** What will be, as far as this node knows the cluster. */
+export interface Plan {
+  readonly clusterId: string
+  readonly nodeId: number
+  readonly brokers: readonly number[]
+  readonly metadata: Readonly<Record<keyof typeof nouns, number>>
+  readonly folders: readonly {
+    readonly kafka: string
+    readonly gregor: string
+    readonly replicas: number
+    readonly linked: Total
+    readonly copied: Total
+  }[]
+  readonly notes: readonly string[]
+}
+
+const nouns = {
+  topics: 'topic',
+  partitions: 'partition',
+  reassignments: 'unfinished reassignment',
+  configs: 'config',
+  acls: 'ACL',
+  credentials: 'SCRAM credential',
+  quotas: 'quota',
+  tokens: 'delegation token'
+}
+
+export function planOf(found: {
+  readonly node: KafkaNode
+  readonly clusterId: string
+  readonly image: KafkaImage
+  readonly dirs: readonly DirPlan[]
+  readonly notes: readonly string[]
+}): Plan {
+  const { node, clusterId, image, dirs, notes } = found
+  const partitions = [...image.topics.values()].flatMap((topic) => topic.partitions)
+  return {
+    clusterId,
+    nodeId: node.nodeId,
+    brokers: [...image.brokers.keys()].toSorted((left, right) => left - right),
+    metadata: {
+      topics: image.topics.size,
+      partitions: partitions.length,
+      reassignments: partitions.filter(isMoving).length,
+      configs: [...image.configs.values()].reduce((sum, { values }) => sum + values.size, 0),
+      acls: image.acls.size,
+      credentials: image.credentials.size,
+      quotas: image.quotas.size,
+      tokens: image.tokens.size
+    },
+    folders: dirs.map((dir) => ({
+      kafka: dir.path,
+      gregor: gregorFolderOf(dir.path),
+      replicas: dir.logs.length,
+      linked: totalOf(dir, 'link'),
+      copied: totalOf(dir, 'copy')
+    })),
+    notes
+  }
+}
+
+export function planText({ clusterId, nodeId, brokers, metadata, folders, notes }: Plan): string {
+  const contents = (Object.keys(nouns) as (keyof typeof nouns)[])
+    .filter((kind) => metadata[kind] > 0 || kind === 'topics')
+    .map((kind) => counted(metadata[kind], nouns[kind]))
+  const total = ({ files, bytes }: Total): string => `${counted(files, 'file')} (${sizeText(bytes)})`
+  return [
+    `Node ${nodeId} of the Kafka cluster ${clusterId} can be taken over.`,
+    `  brokers   ${brokers.join(', ')}`,
+    `  metadata  ${contents.join(', ')}`,
+    ...folders.flatMap(({ kafka, gregor, replicas, linked, copied }) => [
+      `  folder    ${gregor}, from ${kafka}`,
+      ...(replicas === 0
+        ? []
+        : [`            ${counted(replicas, 'replica')}: links to ${total(linked)}, copies of ${total(copied)}`])
+    ]),
+    ...notes.map((note) => `note: ${note}.`)
+  ].join('\n')
+}
+
+/** `start` is the command that starts Gregor. */
+export function outcomeText(outcome: Outcome, start: string): string {
+  const next = `Do the same on the other nodes of the cluster, brokers and controllers. Then start Gregor on each:\n\n  ${start}`
+  const texts: Record<Outcome, string> = {
+    built: `Done. Kafka's folders are unchanged: to go back, stop Gregor and start Kafka.\n${next}`,
+    checked: 'This was a dry run: nothing was changed.',
+    'already built': `This node has already been taken over. Nothing was changed.\n${next}`,
+    'in use': `This node has already been taken over, and Gregor has run on it. Nothing was changed. This starts it:\n\n  ${start}`
+  }
+  return texts[outcome]
+}

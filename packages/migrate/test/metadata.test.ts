@@ -1,0 +1,237 @@
+import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
+import { allQuotas, delegationTokens, features, finalizedLevel, scramCredential, scramSecret } from '@gregor/metadata'
+import { describe, expect, test } from '@jest/globals'
+import { Host } from './support/host.ts'
+import { clusterId } from './support/kafka-folder.ts'
+import * as kafka from './support/kafka-records.ts'
+
+const host = new Host()
+const [TOPIC, BROKER, METRICS, GROUP] = [2, 4, 16, 32]
+
+async function imported(...records: Buffer[]) {
+  await host.kafka(records)
+  const { notes } = await host.migrate()
+  return { image: await host.imported(), notes }
+}
+
+async function refusal(...records: Buffer[]): Promise<string> {
+  await host.kafka(records)
+  return host.refusal()
+}
+
+/** Of a topic that has no replica on this host. */
+async function stateAfter(...records: Buffer[]): Promise<string> {
+  const { image } = await imported(kafka.topic('t'), ...records)
+  const { leader, isr, elr, lastKnownElr, leaderEpoch, partitionEpoch } = image.topicByName('t')!.partitions[0]!
+  expect({ leader, isr }).toEqual({ leader: -1, isr: [] })
+  return `waits for ${elr.join()} of ${lastKnownElr.join()}, epochs ${leaderEpoch} ${partitionEpoch}`
+}
+
+describe("Kafka's metadata", () => {
+  test('keeps its ids, and no producer id is given twice', async () => {
+    const { image } = await imported(
+      kafka.topic('t'),
+      kafka.partition('t', [3, 2]),
+      kafka.producerIds(1000),
+      kafka.producerIds(7000)
+    )
+    expect(image).toMatchObject({ clusterId, nextProducerId: 7000 })
+    expect(image.topicByName('t')).toMatchObject({ id: kafka.topicIdOf('t'), partitions: [{ replicas: [3, 2] }] })
+    expect(image.brokers.get(BrokerId(2))).toMatchObject({ rack: 'rack-2', fenced: true })
+  })
+
+  test('is the newest snapshot and the log behind it', async () => {
+    const snapshot = [
+      kafka.broker(1),
+      kafka.topic('old'),
+      kafka.topic('kept'),
+      kafka.config(TOPIC, 'old', 'retention.ms', '1')
+    ]
+    await host.kafka([], { snapshot, metadata: [kafka.removeTopic('old'), kafka.topic('new')] })
+    await host.migrate()
+    const image = await host.imported()
+    expect([...image.topics.values()].map(({ name }) => name)).toEqual(['kept', 'new'])
+    expect(image.configOverrides(TOPIC, 'old').size).toBe(0)
+  })
+
+  test('has a transaction only if it has ended', async () => {
+    const [begin, end, abort] = [23, 24, 25].map((key) => kafka.record(key, 0)) as [Buffer, Buffer, Buffer]
+    const { image } = await imported(
+      begin,
+      kafka.topic('a'),
+      end,
+      begin,
+      kafka.topic('b'),
+      abort,
+      kafka.topic('c'),
+      begin,
+      kafka.topic('d')
+    )
+    expect([...image.topics.values()].map(({ name }) => name)).toEqual(['a', 'c'])
+  })
+
+  test('has ACLs, users, quotas and tokens, without those that were removed', async () => {
+    const acls = [kafka.acl('alice'), kafka.acl('bob'), kafka.removeAcl('bob')]
+    const quotas = [kafka.quota(null, 5), kafka.quota('bob', 6), kafka.quota('bob', undefined)]
+    const { image } = await imported(...acls, ...quotas, kafka.credential('alice'), kafka.token('id'))
+    expect([...image.acls.values()]).toMatchObject([{ principal: 'User:alice', resourceName: 'orders', permission: 3 }])
+    expect([...allQuotas(image)]).toEqual([
+      { entity: new Map([['user', null]]), limits: new Map([['producer_byte_rate', 5]]) }
+    ])
+    expect(String(scramCredential(image, 'alice', 'SCRAM-SHA-256')?.serverKey)).toBe('server')
+    expect(scramSecret(image)).toHaveLength(32)
+    expect(delegationTokens(image)).toMatchObject([
+      { id: 'id', renewers: ['User:renewer'], issuedMs: 1, expiryMs: 2, maxMs: 3 }
+    ])
+  })
+
+  test('keeps the levels on which clients depend, and warns of streams groups', async () => {
+    const { image, notes } = await imported(
+      kafka.feature('metadata.version', 21),
+      kafka.feature('share.version', 1),
+      kafka.feature('streams.version', 1)
+    )
+    const levels = Object.fromEntries(features.map((feature) => [feature.name, finalizedLevel(image, feature)]))
+    expect(levels).toMatchObject({
+      'share.version': 1,
+      'transaction.version': 0,
+      'gregor.version': 1,
+      'metadata.version': 30
+    })
+    expect(notes).toContain('group.protocol=streams must change to classic')
+  })
+
+  test.each([
+    [
+      'a newer metadata.version',
+      kafka.feature('metadata.version', 34),
+      'metadata.version 34, which is newer than Kafka 4.4'
+    ],
+    ['an unknown feature', kafka.feature('magic.version', 1), 'magic.version 1'],
+    ['an unknown record', kafka.record(77, 0), 'type 77, version 0, which is newer'],
+    ['a newer version of a record', kafka.record(2, 1), 'type 2, version 1'],
+    ['a record that ends too early', kafka.record(2, 0), 'has a record that cannot be read'],
+    [
+      'a move from ZooKeeper that is not finished',
+      kafka.record(21, 0, (writer) => writer.int8(1)),
+      'still depends on ZooKeeper'
+    ],
+    ['an ACL for a range of addresses', kafka.acl('eve', '10.0.0.0/8'), 'ranges 10.0.0.0/8']
+  ])('is refused with %s', async (_, record, reason) => {
+    expect(await refusal(record)).toContain(reason)
+  })
+})
+
+describe('a partition waits for the replica with the longest log', () => {
+  test('which is its leader', async () => {
+    expect(await stateAfter(kafka.partition('t', [2, 3], { leader: 3 }))).toBe('waits for 3 of 2,3, epochs 6 8')
+  })
+
+  test('or its last leader, when the brokers have stopped one after the other', async () => {
+    const stops = [
+      kafka.partitionChange('t', { isr: [3], leader: 3, elr: [2] }),
+      kafka.partitionChange('t', { isr: [], leader: -1, elr: [2, 3] })
+    ]
+    expect(await stateAfter(kafka.partition('t', [2, 3]), ...stops)).toBe('waits for 3 of 2,3, epochs 7 10')
+  })
+
+  test('which a snapshot names as last known', async () => {
+    expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [], elr: [2, 3], lastKnownElr: [3] }))).toBe(
+      'waits for 3 of 2,3, epochs 5 8'
+    )
+  })
+
+  test('or as the last one in sync, before there were eligible replicas', async () => {
+    expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [3], leader: -1 }))).toBe(
+      'waits for 3 of 3, epochs 5 8'
+    )
+  })
+
+  test('but not for one that Kafka no longer trusted', async () => {
+    const distrusted = kafka.partitionChange('t', { isr: [], leader: -1, elr: [3] })
+    expect(await stateAfter(kafka.partition('t', [2, 3]), distrusted)).toBe('waits for 3 of 3, epochs 6 9')
+  })
+
+  test('and eligible replicas that Kafka has cleared are not eligible', async () => {
+    expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [2], elr: [3] }), kafka.clearElr(''))).toBe(
+      'waits for 2 of 2, epochs 6 9'
+    )
+  })
+})
+
+describe('the plan', () => {
+  test('has unfinished reassignments, with the level that they need', async () => {
+    const { image } = await imported(
+      kafka.topic('t'),
+      kafka.partition('t', [3, 2], { isr: [2], adding: [3], removing: [2] })
+    )
+    expect(image.reassignment(TopicId(kafka.topicIdOf('t')), PartitionIndex(0))).toEqual({ original: [2], target: [3] })
+    expect(
+      finalizedLevel(
+        image,
+        features.find(({ name }) => name === 'gregor.version')!
+      )
+    ).toBe(2)
+  })
+
+  test('names brokers that were down, replicas that lagged and partitions without a complete replica', async () => {
+    const lagging = [
+      kafka.topic('a'),
+      kafka.partition('a', [2, 1], { isr: [2] }),
+      kafka.brokerChange(1, 'shutting down'),
+      kafka.brokerChange(1, 'fenced')
+    ]
+    const { notes } = await imported(
+      ...lagging,
+      kafka.brokerChange(3, 'fenced'),
+      kafka.topic('b'),
+      kafka.partition('b', [3], { isr: [] })
+    )
+    expect(notes.split('\n').map((note) => note.split('.')[0])).toEqual([
+      'Broker 3 was down before Kafka stopped',
+      'No replica of b-0 is known to be complete',
+      'The replicas of a-0 were out of sync here'
+    ])
+  })
+})
+
+describe('configs', () => {
+  test('of topics, brokers, groups and client metrics come along', async () => {
+    const set = [
+      [TOPIC, 't', 'cleanup.policy', 'compact'],
+      [BROKER, '', 'log.retention.ms', '-1'],
+      [BROKER, '2', 'min.insync.replicas', '2'],
+      [GROUP, 'g', 'consumer.session.timeout.ms', '50000'],
+      [METRICS, 'm', 'interval.ms', '5000']
+    ] as const
+    const { image, notes } = await imported(
+      kafka.topic('t'),
+      ...set.map(([type, name, key, value]) => kafka.config(type, name, key, value))
+    )
+    for (const [type, name, key, value] of set)
+      expect(image.configOverrides(type, name)).toEqual(new Map([[key, value]]))
+    expect(notes).toBe('')
+  })
+
+  test("name Gregor's log dirs in place of Kafka's", async () => {
+    const { image } = await imported(kafka.config(BROKER, '2', 'cordoned.log.dirs', '/a, /b/'))
+    expect(image.configOverrides(BROKER, '2').get('cordoned.log.dirs')).toBe('/a-gregor,/b-gregor')
+  })
+
+  test('that Gregor lacks are left behind, in one note for all topics and without their values', async () => {
+    const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
+    const { image, notes } = await imported(...unknown)
+    expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is left behind: Gregor does not know it')
+    expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
+  })
+
+  test('with tiered storage or a value that Gregor refuses are obstacles, all told at once', async () => {
+    const reasons = await refusal(
+      kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
+      kafka.config(TOPIC, 'b', 'retention.ms', '-7')
+    )
+    expect(reasons).toMatch(
+      /remote\.storage\.enable of a is true: part of the records are in remote storage.*\n.*retention\.ms of b is not valid/
+    )
+  })
+})

@@ -1,0 +1,51 @@
+import { resolve } from 'node:path'
+import { CommandError } from '@gregor/cli/faults'
+import { run } from '@gregor/cli/io/run'
+import type { Report } from '@gregor/cli/report'
+import { migrate, MigrationRefused, outcomeText, type Plan, planText } from '@gregor/migrate'
+import type { NodeConfig } from './config/node-config.ts'
+import { nodeRandom } from './io/node-ports.ts'
+import { readKafkaConfig } from './io/read-config.ts'
+
+export interface MigrateOptions {
+  /** Kafka's `server.properties`. */
+  readonly from: string
+  readonly dryRun?: true
+  readonly json?: true
+}
+
+/** `gregor migrate`: takes over the folders of a stopped node of Apache Kafka. Returns the exit code. */
+export function runMigrate(options: MigrateOptions): Promise<number> {
+  return run(options, async () => {
+    const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
+    return takeOver(config!, options).catch((error: unknown) => {
+      if (error instanceof MigrationRefused) refuse(error.reasons)
+      throw error
+    })
+  })
+}
+
+async function takeOver(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
+  let plan: Plan | undefined
+  const outcome = await migrate(config, {
+    isDryRun: dryRun === true,
+    random: nodeRandom,
+    onPlan: (found) => {
+      plan = { ...found, notes: [...found.notes, ...config.warnings.map((warning) => warning.replace(/\.$/, ''))] }
+      if (json !== true) console.log(`${planText(plan)}\n`)
+    }
+  })
+  const start = `gregor server ${shellWord(resolve(from))}`
+  return { json: { outcome, ...plan, start }, text: outcomeText(outcome, start) }
+}
+
+function refuse(reasons: readonly string[]): never {
+  const list =
+    reasons.length === 1
+      ? reasons[0]!
+      : `this node cannot be taken over:\n${reasons.map((reason) => `- ${reason}`).join('.\n')}`
+  throw new CommandError(`${list}.\nNothing was changed.`)
+}
+
+const shellWord = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`

@@ -1,0 +1,232 @@
+// A cluster of Apache Kafka becomes one of Gregor where it stands, and one of Kafka again. Each test goes on where the one before ended.
+import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import kafkajs from 'kafkajs'
+import { folderChecksums } from '../support/folder-checksums.ts'
+import { compileJava, startJava } from '../support/java.ts'
+import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { jvmOptions, kafkaScript, runKafkaTool } from '../support/kafka-tools.ts'
+import { writeProperties } from '../support/lone-node.ts'
+import { freePorts } from '../support/ports.ts'
+import { type Program, startProgram } from '../support/program.ts'
+import { run, runOk } from '../support/run.ts'
+import { until } from '../support/until.ts'
+
+const gregor = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
+const ids = [1, 2, 3]
+const patienceMs = 300_000
+
+let folder: string
+let bootstrap: string
+let settingsOf: (id: number, home?: string) => Record<string, string>
+let clients: Program
+const programs: Program[] = []
+const nodes = new Map<number, Program>()
+const homeOf = (id: number): string => join(folder, String(id))
+const fileOf = (id: number): string => join(homeOf(id), 'server.properties')
+const kafkaDirs = (): string[] => ids.flatMap((id) => ['a', 'b'].map((disk) => join(homeOf(id), disk)))
+const migrate = (file: string) => run(process.execPath, [gregor, 'migrate', '--from', file])
+
+function start(system: 'kafka' | 'gregor', id: number): void {
+  const program =
+    system === 'kafka'
+      ? startProgram(kafkaScript, ['run', ...jvmOptions, 'kafka.Kafka', fileOf(id)])
+      : startProgram(process.execPath, [gregor, 'server', fileOf(id)])
+  programs.push(program)
+  nodes.set(id, program)
+}
+
+async function stop(id: number): Promise<void> {
+  nodes.get(id)!.signal('SIGTERM')
+  await nodes.get(id)!.ended
+}
+
+/** Gives the Java clients a command, and resolves with their answer. */
+async function java(command: string): Promise<string[]> {
+  const from = clients.lines.length
+  clients.tell(command)
+  await until(
+    command,
+    () => !clients.running || (clients.lines.length > from && clients.lines.at(-1) === 'done'),
+    patienceMs
+  )
+  if (!clients.running) throw new Error(clients.errors.join('\n'))
+  return clients.lines.slice(from, -1)
+}
+
+async function librdkafka(name: string): Promise<unknown> {
+  const script = fileURLToPath(new URL('librdkafka/moving.py', import.meta.url))
+  const { stdout } = await runOk(process.env['GREGOR_PYTHON'] ?? 'python3', [script, bootstrap, name], {
+    timeoutMs: patienceMs
+  })
+  return JSON.parse(stdout)
+}
+
+/** Writes a record, reads on as a group up to it, and resolves with what the group has read. */
+async function withKafkajs(name: string): Promise<string[]> {
+  const kafka = kafkaClient(bootstrap)
+  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'kafkajs', maxWaitTimeInMs: 100 })]
+  const read: string[] = []
+  try {
+    await producer.connect()
+    const messages = [{ key: name, value: name, headers: { by: 'kafkajs' } }]
+    await producer.send({ topic: 'kafkajs', compression: kafkajs.CompressionTypes.GZIP, messages })
+    await consumer.subscribe({ topic: 'kafkajs', fromBeginning: true })
+    await consumer.run({ eachMessage: async ({ message }) => void read.push(String(message.value)) })
+    await until('kafkajs has read its record', () => read.includes(name), patienceMs)
+  } finally {
+    await Promise.all([producer.disconnect(), consumer.disconnect()])
+  }
+  return read
+}
+
+async function allInSync(): Promise<void> {
+  const areInSync = (): Promise<boolean> =>
+    withAdmin(kafkaClient(bootstrap), async (admin) => {
+      const lists = await Promise.all((await admin.listTopics()).map((topic) => inSyncReplicas(admin, topic)))
+      return (await admin.describeCluster()).brokers.length === 3 && lists.flat().every((isr) => isr.length === 3)
+    }).catch(() => false)
+  await until('all replicas are in sync', areInSync, patienceMs).catch((error: Error) => {
+    throw new Error(
+      [error.message, ...[...nodes.values()].flatMap(({ lines, errors }) => [...lines, ...errors].slice(-10))].join(
+        '\n'
+      )
+    )
+  })
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
+  const ports = await freePorts(9)
+  const address = (id: number, kind: number): string => `127.0.0.1:${ports[3 * kind + id - 1]}`
+  bootstrap = ids.map((id) => address(id, 0)).join()
+  settingsOf = (id, home = homeOf(id)) => ({
+    'process.roles': 'broker,controller',
+    'node.id': String(id),
+    'controller.quorum.voters': ids.map((voter) => `${voter}@${address(voter, 1)}`).join(),
+    listeners: `PLAINTEXT://${address(id, 0)},CONTROLLER://${address(id, 1)}`,
+    'controller.listener.names': 'CONTROLLER',
+    'admin.port': String(ports[5 + id]),
+    'log.dirs': `${join(home, 'a')},${join(home, 'b')}`,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+    'auto.create.topics.enable': 'false',
+    'offsets.topic.num.partitions': '2',
+    'transaction.state.log.num.partitions': '2',
+    'group.initial.rebalance.delay.ms': '0',
+    'log.cleaner.backoff.ms': '200',
+    'log.cleaner.dedupe.buffer.size': '2000000',
+    'log.initial.task.delay.ms': '0',
+    'broker.heartbeat.interval.ms': '300',
+    // The imported metadata is a snapshot and the log behind it.
+    'metadata.log.max.record.bytes.between.snapshots': '5000',
+    // The last node has no quorum that could let it go.
+    'controlled.shutdown.enable': String(id !== 1)
+  })
+  for (const id of ids) {
+    await mkdir(homeOf(id))
+    await writeProperties(homeOf(id), settingsOf(id))
+    await runKafkaTool('kafka.tools.StorageTool', ['format', '-t', 'MkU3OEVBNTcwNTJENDM2Qg', '-c', fileOf(id)])
+  }
+  for (const id of ids) start('kafka', id)
+  await compileJava()
+  programs.push((clients = startJava('Moving', [bootstrap])))
+  await allInSync()
+}, 2 * patienceMs)
+
+afterAll(async () => {
+  await Promise.all(programs.map((program) => program.kill()))
+  await rm(folder, { recursive: true, force: true })
+})
+
+describe('from Apache Kafka to Gregor and back', () => {
+  let inKafka: string[]
+  let members: string[]
+  let checksums: unknown
+  const values = (lines: readonly string[], start: string): string[] =>
+    lines.filter((line) => line.startsWith(start)).map((line) => line.split(' ')[4]!)
+  const step = (title: string, work: () => Promise<void>): void => test(title, work, 2 * patienceMs)
+
+  step('three kinds of clients fill Kafka', async () => {
+    await java('fill')
+    expect(await Promise.all([librdkafka('first'), withKafkajs('first')])).toEqual([{ first: 150 }, ['first']])
+    members = await java('consume')
+    expect(members.map((line) => line.split(' ')[2])).toEqual(['1500', '1500'])
+  })
+
+  step('a Kafka that runs is refused, and so is a copy of its folders', async () => {
+    expect(await migrate(fileOf(1))).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Kafka is still running')
+    })
+    const copy = join(folder, 'copy')
+    nodes.get(1)!.signal('SIGSTOP')
+    const isSmall = (path: string): boolean => !path.endsWith('index')
+    await cp(homeOf(1), copy, { recursive: true, preserveTimestamps: true, filter: isSmall })
+    nodes.get(1)!.signal('SIGCONT')
+    const refused = await migrate(await writeProperties(copy, settingsOf(1, copy)))
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('a copy that was made while Kafka ran') })
+    await allInSync()
+  })
+
+  step('Kafka stops one node after the other, so that replicas and metadata differ in length', async () => {
+    await stop(3)
+    await java('produce without-3')
+    inKafka = await java('dump')
+    expect(values(inKafka, 'read_uncommitted table')).toEqual(['2', 'null', '1', '1'])
+    expect(values(inKafka, 'read_committed payments 0')).toEqual(['committed-0', 'committed-3'])
+    expect(values(inKafka, 'read_uncommitted trimmed 0')).toHaveLength(6)
+    expect(inKafka).toContainEqual(expect.stringMatching(/^transaction payer \d+ Ongoing/))
+    await stop(2)
+    await stop(1)
+    checksums = await Promise.all(kafkaDirs().map(folderChecksums))
+  })
+
+  step('after gregor migrate, Gregor has each record, id, config, offset and user', async () => {
+    for (const id of ids) {
+      const { stdout, stderr } = await migrate(fileOf(id))
+      expect(stderr).toBe('')
+      expect(stdout).toContain(`gregor server ${fileOf(id)}`)
+    }
+    for (const id of ids.toReversed()) start('gregor', id)
+    await allInSync()
+    expect(await java('dump')).toEqual(inKafka)
+  })
+
+  step('the same clients go on where they were, as the same members, within the same transaction', async () => {
+    await java('produce in-gregor')
+    expect(await java('consume')).toEqual(members.map((line) => line.replace(/ 1500$/, ' 60')))
+    expect(await Promise.all([librdkafka('second'), withKafkajs('second')])).toEqual([{ second: 150 }, ['second']])
+    await java('commit')
+    const isComplete = (lines: string[]) => (values(lines, 'read_committed payments').length === 15 ? lines : undefined)
+    const lines = await until('the markers are written', async () => isComplete(await java('dump')), patienceMs)
+    expect(values(lines, 'read_committed payments 0')).toEqual([
+      'committed-0',
+      'committed-3',
+      'open-0',
+      'open-3',
+      'later-0'
+    ])
+    expect(lines).toContain('offset copier orders-0 4 open')
+    await java('leave')
+    const complaints = [...nodes.values()]
+      .flatMap(({ lines }) => lines)
+      .filter((line) => /rebuilt|damaged|"level":[56]0/.test(line))
+    expect(complaints).toEqual([])
+  })
+
+  step('Kafka finds its folders unchanged, and has all that it had', async () => {
+    await Promise.all(ids.map(stop))
+    expect(await migrate(fileOf(1))).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('already been taken over')
+    })
+    expect(await Promise.all(kafkaDirs().map(folderChecksums))).toEqual(checksums)
+    for (const id of ids) start('kafka', id)
+    await allInSync()
+    expect(await java('dump')).toEqual(inKafka)
+  })
+})

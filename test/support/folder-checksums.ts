@@ -1,0 +1,14 @@
+import { createHash } from 'node:crypto'
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+
+/** Each file and folder below `folder`, with its time and a hash of its content. */
+export async function folderChecksums(folder: string): Promise<Record<string, string>> {
+  const sums: Record<string, string> = {}
+  for (const name of await readdir(folder, { recursive: true })) {
+    const found = await stat(join(folder, name))
+    const content = found.isDirectory() ? '' : await readFile(join(folder, name))
+    sums[name] = `${found.mtimeMs} ${createHash('sha256').update(content).digest('hex')}`
+  }
+  return sums
+}
