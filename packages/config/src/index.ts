@@ -29,6 +29,7 @@ export {
   type ParsedBrokerConfig,
   type UnknownKey
 } from './broker-config.ts'
+export { tieredConfigProblem } from './tier-rules.ts'
 export { brokerValues } from './broker-values.ts'
 export type { ClientAttribute } from './client-match.ts'
 export { clientMetricsSubscriptions, type ClientMetricsSubscription } from './client-metrics-subscriptions.ts'

@@ -7,7 +7,8 @@ export {
   type ForwardedFrom,
   type IsrChange,
   type IsrChangeOutcome,
-  type IsrMember
+  type IsrMember,
+  type TierChange
 } from './types.ts'
 export { createControllerNode, type BrokerDescription, type ControllerNodeOptions } from './node/controller-node.ts'
 export { createLevelRaftStorage, type LevelRaftStorageOptions } from './io/level-raft-storage.ts'

@@ -7,7 +7,7 @@ import type {
   ProducerId,
   TopicId
 } from '@gregor/base'
-import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
+import type { MetadataDelta, MetadataImage, TopicManifest, TopicOrigin } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
@@ -46,6 +46,30 @@ export interface IsrChangeOutcome {
   readonly isr: readonly BrokerId[]
 }
 
+/** What becomes of the objects that a topic has in the bucket. Each change may be sent again. */
+export type TierChange = { readonly topicId: TopicId } & (
+  | {
+      /** `empty` is refused unless what was listed before may be deleted. `swept`: a list was empty. `forget`: so was a much later one. */
+      readonly kind: 'empty' | 'swept' | 'forget'
+    }
+  | {
+      /** Takes on a topic that a lost cluster had deleted, as if it were deleted now. */
+      readonly kind: 'keep'
+      readonly manifest: TopicManifest
+    }
+  | {
+      /** Makes the topic anew. */
+      readonly kind: 'restore'
+      readonly manifest: TopicManifest
+      readonly origin: TopicOrigin
+      /** Above the ids of the producers that wrote its last records. */
+      readonly nextProducerId: number
+      /** When this cluster deleted it; undefined = it never had it. */
+      readonly deletedMs: number | undefined
+      readonly validateOnly: boolean
+    }
+)
+
 /** The client on whose behalf a request is forwarded. */
 export interface ForwardedFrom {
   readonly principal: string
@@ -83,6 +107,8 @@ export interface ControllerClient {
   ): Promise<readonly IsrChangeOutcome[]>
   /** Reserves `first` … `first` + `count` - 1. */
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
+  /** Resolves with why the controller refuses; undefined = it is done. */
+  changeTier(change: TierChange): Promise<string | undefined>
   /**
    * The connection to `peer` broke. Resolves with whether the controller found it alive; false also when no controller answers.
    * Never rejects.

@@ -61,7 +61,7 @@ export {
 } from './files/memory-file-system.ts'
 export { logMetrics } from './metrics.ts'
 export { OFFSET_INDEX_ENTRY_BYTES, readOffsetEntry } from './index/offset-index.ts'
-export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
+export { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { readTimeEntry, TIME_INDEX_ENTRY_BYTES } from './index/time-index.ts'
 export type { LogManagerOptions } from './settings.ts'
 export type * from './types.ts'

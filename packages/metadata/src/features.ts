@@ -28,7 +28,13 @@ export const features: readonly Feature[] = [
   /** Eligible leader replicas, KIP-966. */
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** Gregor's own formats, of which Kafka's levels say nothing. */
-  { name: 'gregor.version', minLevel: 1, maxLevel: 2, firstLevel: 1, adds: { 2: 'move partitions' } },
+  {
+    name: 'gregor.version',
+    minLevel: 1,
+    maxLevel: 3,
+    firstLevel: 1,
+    adds: { 2: 'move partitions', 3: 'keep records in a bucket' }
+  },
   /** Consumer groups, KIP-848. */
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** Voters are identified by their directories, and can change at run time, KIP-853. */

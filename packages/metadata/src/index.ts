@@ -52,3 +52,4 @@ export {
   scramUsers
 } from './scram-credentials.ts'
 export * from './balance/index.ts'
+export * from './tier/index.ts'

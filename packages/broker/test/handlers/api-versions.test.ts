@@ -12,7 +12,7 @@ test('features are told from v3 on, those with a level 0 from v4 on', async () =
   const harness = new Harness()
   const at = async (version: number) => await harness.call(ApiVersionsApi, version, software)
   expect((await at(2)).finalizedFeatures).toEqual([])
-  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 2 }
+  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 3 }
   const clusterRelease = { name: 'metadata.version', minVersion: 30, maxVersion: 30 }
   expect((await at(3)).supportedFeatures).toEqual([ownFormats, clusterRelease])
   const newest = await at(4)

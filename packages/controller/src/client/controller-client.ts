@@ -24,7 +24,8 @@ import {
   type ControllerClient,
   type ForwardOptions,
   type IsrChange,
-  type IsrChangeOutcome
+  type IsrChangeOutcome,
+  type TierChange
 } from '../types.ts'
 import type { ControllerLink } from './controller-link.ts'
 import type { LeaderTracker } from './leader-tracker.ts'
@@ -103,6 +104,13 @@ class RetryingControllerClient implements ControllerClient {
     const answer = await this.#ask(request, { what, timeoutMs: requestTimeoutMs })
     if (answer.allocateProducerIds === undefined) throw refusedError(what, answer)
     return { first: ProducerId(answer.allocateProducerIds.firstId), count: answer.allocateProducerIds.count }
+  }
+
+  async changeTier(change: TierChange): Promise<string | undefined> {
+    const request = { tierChange: { json: JSON.stringify(change) } }
+    const asking = { what: 'TierChange', timeoutMs: this.#options.requestTimeoutMs }
+    const { errorCode, errorMessage } = await this.#ask(() => request, asking)
+    return errorCode === ErrorCode.NONE ? undefined : errorMessage
   }
 
   async reportPeerDown(peer: BrokerId): Promise<boolean> {

@@ -28,7 +28,8 @@ const ofSecurityTypes: ReadonlySet<number> = new Set([quotaResourceType, scramRe
 
 function concerned({ image }: ControllerState, record: MetadataRecord): readonly BrokerId[] {
   if (record.type === 'partition') {
-    return record.partitionEpoch === 0 && record.leader !== NO_BROKER ? [record.leader] : nobody
+    const isNew = image.partition(record.topicId, record.partition) === undefined
+    return isNew && record.leader !== NO_BROKER ? [record.leader] : nobody
   }
   const toldAlike =
     record.type === 'reassignment' ||

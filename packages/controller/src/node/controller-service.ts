@@ -15,7 +15,8 @@ import { withAllowance } from '../core/admin/with-allowance.ts'
 import { alterPartition } from '../core/alter-partition.ts'
 import { refusal, type Refusal } from '../core/outcome.ts'
 import { allocateProducerIds } from '../core/producer-ids.ts'
-import type { IsrChange } from '../types.ts'
+import { changeTier } from '../core/tier/tier-changes.ts'
+import type { IsrChange, TierChange } from '../types.ts'
 import type { ActiveController } from './active-controller.ts'
 import { notingBrokers } from './awaited-brokers.ts'
 import type { BrokerProber, ProbeResult } from './broker-prober.ts'
@@ -56,6 +57,8 @@ export class ControllerService {
       })
     }
     if (request.forward !== undefined) return this.#forward(active, request.forward)
+    if (request.tierChange !== undefined)
+      return this.#changeTier(active, JSON.parse(request.tierChange.json) as TierChange)
     if (request.joinQuorum !== undefined) return this.#joinQuorum(active, request.joinQuorum, peer)
     if (request.peerDown !== undefined) {
       const alive = await this.suspect(active, BrokerId(request.peerDown.peerId))
@@ -136,6 +139,15 @@ export class ControllerService {
     if (!result.response.ok) return this.refused(result.response.refusal)
     const { first, count } = result.response
     return { leaderId: NO_BROKER, allocateProducerIds: { firstId: first, count } }
+  }
+
+  async #changeTier(active: ActiveController, change: TierChange): Promise<CallResponseInput> {
+    const awaited = notingBrokers(changeTier(change))
+    const result = await active.run(awaited.operation)
+    if (!result.ok) return this.refused(result.refusal)
+    if (result.response !== undefined) return this.refused(result.response)
+    if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, servedWaitMs)
+    return { leaderId: NO_BROKER }
   }
 
   async #joinQuorum(

@@ -14,6 +14,7 @@ import type { LeaderStreams } from '../leader/leader-streams.ts'
 import { Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
 import { Resignation } from './resignation.ts'
+import { restartOf } from './restored-logs.ts'
 
 export interface PartitionLifecyclePorts extends Omit<PartitionPorts, 'host'> {
   readonly partitions: HostedPartitions
@@ -176,6 +177,8 @@ export class PartitionLifecycle implements PartitionHost {
     if (damage !== undefined) return this.#settleDamaged(partition, damage)
     if (log === undefined) return this.#open(partition)
     if (log.failure !== undefined) return this.logFailed(partition, log.failure)
+    const restart = restartOf(this.#context.image, log)
+    if (restart !== undefined) return this.#prepare(partition, restart)
     if (change === 'become leader') this.#lead(partition, log)
     else partition.becomeFollower()
     this.#ports.leaderStreams.roleChanged(partition)
@@ -220,12 +223,18 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   #open(partition: Partition): void {
-    const { logs } = this.#ports
+    this.#prepare(partition, async () => {
+      const { identity, settings, isNew } = partition
+      partition.opened(await this.#ports.logs.open(identity, settings, { isNew }))
+    })
+  }
+
+  /** Does what the log needs before the partition can take a role. */
+  #prepare(partition: Partition, work: () => Promise<void>): void {
     this.#openings.add(partition)
     void partition.exclusively(async () => {
       try {
-        const { identity, settings, isNew } = partition
-        partition.opened(await logs.open(identity, settings, { isNew }))
+        await work()
       } catch (error) {
         this.logFailed(partition, asError(error))
       }

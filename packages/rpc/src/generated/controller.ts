@@ -551,6 +551,8 @@ export interface CallRequest {
   readonly joinQuorum: JoinQuorumRequest | undefined
   /** Answered by every broker, active controller or not. */
   readonly brokerRequest: BrokerRequest | undefined
+  /** Its answer is the error code alone. */
+  readonly tierChange: TierChangeRequest | undefined
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -560,6 +562,7 @@ export interface CallRequestInput {
   readonly quorumState?: QuorumStateRequestInput | undefined
   readonly joinQuorum?: JoinQuorumRequestInput | undefined
   readonly brokerRequest?: BrokerRequestInput | undefined
+  readonly tierChange?: TierChangeRequestInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -570,6 +573,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.quorumState !== undefined) size += 1 + sizeNested(sizeQuorumStateRequest(message.quorumState))
   if (message.joinQuorum !== undefined) size += 1 + sizeNested(sizeJoinQuorumRequest(message.joinQuorum))
   if (message.brokerRequest !== undefined) size += 1 + sizeNested(sizeBrokerRequest(message.brokerRequest))
+  if (message.tierChange !== undefined) size += 1 + sizeNested(sizeTierChangeRequest(message.tierChange))
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -601,6 +605,10 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(58).uint32(sizeBrokerRequest(message.brokerRequest))
     writeBrokerRequest(message.brokerRequest, writer)
   }
+  if (message.tierChange !== undefined) {
+    writer.uint32(66).uint32(sizeTierChangeRequest(message.tierChange))
+    writeTierChangeRequest(message.tierChange, writer)
+  }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
   let alterPartition: AlterPartitionRequest | undefined
@@ -610,43 +618,48 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let quorumState: QuorumStateRequest | undefined
   let joinQuorum: JoinQuorumRequest | undefined
   let brokerRequest: BrokerRequest | undefined
+  let tierChange: TierChangeRequest | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = undefined
+        break
+      case 66:
+        tierChange = readTierChangeRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -1205,6 +1218,41 @@ function readAllocateProducerIdsResponse(reader: Reader, end: number): AllocateP
   return { firstId, count }
 }
 export const AllocateProducerIdsResponse: Codec<AllocateProducerIdsResponse, AllocateProducerIdsResponseInput> = codec({ size: sizeAllocateProducerIdsResponse, write: writeAllocateProducerIdsResponse, read: readAllocateProducerIdsResponse })
+
+/** What becomes of the objects that a topic has in the bucket. */
+export interface TierChangeRequest {
+  /** A TierChange. Its parts go into the metadata as they are. */
+  readonly json: string
+}
+export interface TierChangeRequestInput {
+  readonly json?: string | undefined
+}
+function sizeTierChangeRequest(message: TierChangeRequestInput): number {
+  let size = 0
+  if (message.json !== undefined && message.json !== '') size += 1 + sizeString(message.json)
+  return size
+}
+function writeTierChangeRequest(message: TierChangeRequestInput, writer: WireWriter): void {
+  if (message.json !== undefined && message.json !== '') {
+    writer.uint32(10).string(message.json)
+  }
+}
+function readTierChangeRequest(reader: Reader, end: number): TierChangeRequest {
+  let json = ''
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        json = reader.string()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { json }
+}
+export const TierChangeRequest: Codec<TierChangeRequest, TierChangeRequestInput> = codec({ size: sizeTierChangeRequest, write: writeTierChangeRequest, read: readTierChangeRequest })
 
 export interface ForwardRequest {
   readonly apiKey: number

@@ -68,6 +68,13 @@ export const tierKeys = configKeys({
     own: true,
     doc: 'How long a request to the bucket may make no progress before it is tried again.'
   }),
+  'gregor.tier.undelete.ms': longKey({
+    defaultValue: 86_400_000,
+    min: 0,
+    own: true,
+    dynamic: true,
+    doc: 'How long the bucket keeps the objects of a deleted topic, for `gregor topics undelete`. 0 = they are deleted at once.'
+  }),
   'remote.log.manager.task.interval.ms': longKey({
     defaultValue: 30_000,
     min: 1,

@@ -17,10 +17,11 @@ import {
   type ConfigCheck,
   type ConfigEntry
 } from '@gregor/config'
-import { topicNameProblem, type ConfigRecord } from '@gregor/metadata'
+import { topicNameProblem, type MetadataRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
+import { type Consequences, tierOfDefaults, tierOfTopic } from '../tier/tier-configs.ts'
 import { defaultSources } from '../topic-rules.ts'
 
 /** A topic, a group, a client metrics subscription, a broker, or all brokers (with an empty name). */
@@ -37,6 +38,8 @@ export interface ResourceKind {
   /** Why the resource cannot have configs. */
   problem(state: ControllerState, name: string): Refusal | undefined
   check(state: ControllerState, configs: Configs): ConfigCheck
+  /** What follows for others when the resource has these checked configs. */
+  readonly consequences?: (state: ControllerState, name: string, configs: Configs) => Consequences
   /** The value that applies, given the explicit ones. */
   resolve(state: ControllerState, key: ConfigKey, configs: Configs): ConfigEntry | undefined
 }
@@ -48,6 +51,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
       keyOf: (name) => allTopicKeys.get(name),
       problem: topicProblem,
       check: (_, configs) => checkTopicConfigs(configs),
+      consequences: tierOfTopic,
       resolve: ({ image, config }, key, configs) => resolveTopicEntry(key, configs, defaultSources(image, config))
     }
   ],
@@ -57,6 +61,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
       keyOf: brokerKey,
       problem: brokerProblem,
       check: (_, configs) => checkDynamicBrokerConfigs(configs),
+      consequences: tierOfDefaults,
       resolve: ({ image, config }, { name }, configs) =>
         resolveBrokerEntry(name, { ...defaultSources(image, config), dynamic: configs })
     }
@@ -113,7 +118,7 @@ function nameless(name: string, what: string): Refusal | undefined {
 }
 
 export interface ConfigChange {
-  readonly records: readonly ConfigRecord[]
+  readonly records: readonly MetadataRecord[]
   /** The message for the client about configs that have no effect. */
   readonly warning: string | undefined
 }
@@ -137,7 +142,9 @@ export function configChange(
   const forOne = own ? undefined : [...changed.keys()].find((name) => isForOne(kind.keyOf(name)))
   if (forOne !== undefined) return err(refusal(ErrorCode.INVALID_REQUEST, `Set ${forOne} for one broker at a time`))
   const { values, withoutEffect } = checked.value
-  const records: ConfigRecord[] = []
+  const consequences = kind.consequences?.(state, resourceName, new Map([...after, ...values])) ?? ok([])
+  if (!consequences.ok) return consequences
+  const records = [...consequences.value]
   for (const [key, value] of values) {
     if (before.get(key) !== value) records.push({ type: 'config', resourceType, resourceName, key, value })
   }

@@ -27,6 +27,7 @@ import type {
 import { type Operation, refusal, type Refusal, requestRecordsMax } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
+import { tierOfTopic } from '../tier/tier-configs.ts'
 import { defaultSources } from '../topic-rules.ts'
 import { effectWarning } from './config-resources.ts'
 import { newPartition } from './new-partition.ts'
@@ -85,11 +86,14 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   const configs = topicConfigs(topic)
   if (!configs.ok) return configs
   const { values, withoutEffect } = configs.value
+  const tier = tierOfTopic(state, name, values)
+  if (!tier.ok) return tier
   const isManual = topic.assignments.length > 0
   const assignment = isManual ? manual(state, topic) : automatic(state, topic, context)
   if (!assignment.ok) return assignment
   const topicId = unusedTopicId(state, context)
   const records = [
+    ...tier.value,
     { type: 'topic' as const, topicId, name },
     ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas })),
     ...configRecords(name, values),
@@ -126,7 +130,11 @@ function unusedTopicId(state: ControllerState, { random, ownId }: TopicContext):
   }
 }
 
-function nameProblem(state: ControllerState, name: string, taken: ReadonlyMap<string, string>): Refusal | undefined {
+export function nameProblem(
+  state: ControllerState,
+  name: string,
+  taken: ReadonlyMap<string, string>
+): Refusal | undefined {
   const problem = topicNameProblem(name)
   if (problem !== undefined) return refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, problem)
   if (state.image.topicByName(name) !== undefined) {
@@ -151,7 +159,7 @@ function topicConfigs(topic: CreatableTopic): Result<CheckedConfigs, Refusal> {
   return checked.ok ? checked : err(refusal(ErrorCode[checked.error.code], checked.error.message))
 }
 
-function configRecords(topic: string, configs: ReadonlyMap<string, string>): ConfigRecord[] {
+export function configRecords(topic: string, configs: ReadonlyMap<string, string>): ConfigRecord[] {
   return [...configs].map(([key, value]) => ({
     type: 'config',
     resourceType: ConfigResourceType.topic,

@@ -10,6 +10,7 @@ import type {
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
+import { beforeRemoval } from '../tier/tier-changes.ts'
 
 /** DeleteTopics (20): by name, or by topic id from version 6 on. */
 export function deleteTopics(request: DeleteTopicsRequest): Operation<DeleteTopicsResponseInput> {
@@ -33,7 +34,7 @@ export function deleteTopics(request: DeleteTopicsRequest): Operation<DeleteTopi
       }
       removed.add(id).add(name)
       responses.push({ name, topicId: id, errorCode: ErrorCode.NONE, errorMessage: null })
-      return [{ type: 'removeTopic', topicId: id }]
+      return [...beforeRemoval(state, found, context.wallMs), { type: 'removeTopic', topicId: id }]
     },
     response: () => ({ responses })
   })

@@ -8,6 +8,7 @@ import type {
 import { whatHinders } from '../feature-levels.ts'
 import type { Outcome } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
+import { tierLevel, whatNeedsTier } from '../tier/tier-configs.ts'
 
 /** Kafka's FeatureUpdate.UpgradeType codes. */
 const UpgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
@@ -80,6 +81,8 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
     return 'Partitions are moving to other brokers, which that version cannot do. Wait for their end, or cancel the moves.'
   }
+  const needed = feature === gregorVersion && level < tierLevel ? whatNeedsTier(state) : undefined
+  if (needed !== undefined) return needed
   const hindrance = whatHinders(state, feature, level)
   if (hindrance === undefined) return [featureRecord(feature, level)]
   const { node, levels, remedy } = hindrance

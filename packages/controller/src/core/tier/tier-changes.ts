@@ -1,0 +1,118 @@
+import { type BrokerId, err, LeaderEpoch, ok, PartitionEpoch, type TopicId, unreachable } from '@gregor/base'
+import { brokerValues, checkTopicConfigs } from '@gregor/config'
+import {
+  gregorVersion,
+  isTieredTopic,
+  type KeptTopic,
+  leftoverOf,
+  leftoverRecord,
+  manifestOf,
+  type MetadataRecord,
+  originOf,
+  originRecord,
+  type TopicImage
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import type { TierChange } from '../../types.ts'
+import { configRecords, nameProblem } from '../admin/create-topics.ts'
+import { newPartition } from '../admin/new-partition.ts'
+import { assignReplicas } from '../admin/replica-assignment.ts'
+import { raiseFeature } from '../feature-levels.ts'
+import { type Operation, refusal, type Refusal } from '../outcome.ts'
+import type { ControllerState, OperationContext } from '../state.ts'
+import { defaultSources } from '../topic-rules.ts'
+import { type Consequences, tierLevel, tierOfTopic } from './tier-configs.ts'
+
+const refused = (message: string): Consequences => err(refusal(ErrorCode.INVALID_REQUEST, message))
+
+/** The records that go before the removal of a topic: objects must not be forgotten in the bucket. */
+export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
+  const forgotten = originOf(image, topic.id) === undefined ? [] : [originRecord(topic.id, undefined)]
+  if (!isTieredTopic(image, topic.name)) return forgotten
+  const epoch = topic.partitions.reduce((most, one) => Math.max(most, one.leaderEpoch, one.partitionEpoch), 0)
+  const manifest = manifestOf(image, topic, defaultSources(image, config))
+  return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest })]
+}
+
+/** Emptying and restoring exclude each other here. The response is undefined when the change is made, or was made before. */
+export function changeTier(change: TierChange): Operation<Refusal | undefined> {
+  return (state, context) => {
+    const decided = decide(state, change, context)
+    return decided.ok ? { records: decided.value, response: undefined } : { records: [], response: decided.error }
+  }
+}
+
+function decide(state: ControllerState, change: TierChange, context: OperationContext): Consequences {
+  const { topicId } = change
+  const present = leftoverOf(state.image, topicId)?.state
+  switch (change.kind) {
+    case 'empty':
+      return empty(state, topicId, context)
+    case 'swept':
+      return ok(present === 'emptying' ? [leftoverRecord(topicId, { state: 'swept' })] : [])
+    case 'forget':
+      return ok(present === 'swept' ? [leftoverRecord(topicId, undefined)] : [])
+    case 'keep':
+      return keep(state, topicId, { state: 'kept', deletedMs: context.wallMs, epoch: 0, manifest: change.manifest })
+    case 'restore': {
+      const restored = restore(state, change, context)
+      return restored.ok && change.validateOnly ? ok([]) : restored
+    }
+    default:
+      return unreachable(change)
+  }
+}
+
+function empty({ image, config }: ControllerState, topicId: TopicId, { wallMs }: OperationContext): Consequences {
+  const leftover = leftoverOf(image, topicId)
+  const keptMs = brokerValues(image, config.values['node.id'] as BrokerId, config)['gregor.tier.undelete.ms']
+  if (leftover === undefined || (leftover.state === 'kept' && keptMs > 0 && wallMs < leftover.deletedMs + keptMs)) {
+    return refused(`The objects of the topic with id ${topicId} are to stay`)
+  }
+  return ok(leftover.state === 'emptying' ? [] : [leftoverRecord(topicId, { state: 'emptying' })])
+}
+
+function keep(state: ControllerState, topicId: TopicId, kept: KeptTopic): Consequences {
+  if (state.image.topics.has(topicId) || leftoverOf(state.image, topicId) !== undefined) return ok([])
+  const raised = raiseFeature(state, gregorVersion, tierLevel)
+  return 'code' in raised ? err(raised) : ok([...raised, leftoverRecord(topicId, kept)])
+}
+
+function restore(
+  state: ControllerState,
+  { topicId, manifest, origin, deletedMs, nextProducerId }: TierChange & { readonly kind: 'restore' },
+  context: OperationContext
+): Consequences {
+  const { image } = state
+  const { name, replicationFactor } = manifest
+  if (image.topics.has(topicId)) return ok([])
+  const leftover = leftoverOf(image, topicId)
+  if (leftover !== undefined && leftover.state !== 'kept') return refused('Its objects are being deleted')
+  if (leftover?.deletedMs !== deletedMs) return refused('It has changed meanwhile: try again')
+  if (image.topicByName(name) !== undefined) {
+    return refused(
+      `Another topic has the name ${name}, perhaps made by a client. Stop the clients, delete that topic, and try again`
+    )
+  }
+  const problem = nameProblem(state, name, new Map())
+  if (problem !== undefined) return err(problem)
+  const configs = checkTopicConfigs(new Map(Object.entries(manifest.configs)))
+  if (!configs.ok) return refused(configs.error.message)
+  const tier = tierOfTopic(state, name, configs.value.values)
+  if (!tier.ok) return tier
+  const assignment = assignReplicas(state, context, { partitionCount: origin.partitions.length, replicationFactor })
+  if (!assignment.ok) return assignment
+  const epochs = { leaderEpoch: LeaderEpoch(origin.epoch), partitionEpoch: PartitionEpoch(origin.epoch) }
+  return ok([
+    ...tier.value,
+    ...(nextProducerId > image.nextProducerId ? [{ type: 'producerIds' as const, nextProducerId }] : []),
+    leftoverRecord(topicId, undefined),
+    originRecord(topicId, origin),
+    { type: 'topic', topicId, name },
+    ...configRecords(name, configs.value.values),
+    ...assignment.value.map((replicas, partition) => ({
+      ...newPartition(state, { topicId, partition, replicas }),
+      ...epochs
+    }))
+  ])
+}

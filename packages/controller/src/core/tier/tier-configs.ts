@@ -1,0 +1,108 @@
+import { type BrokerId, err, ok, type Result } from '@gregor/base'
+import {
+  type BrokerConfigSources,
+  brokerConfigSources,
+  ConfigResourceType,
+  oncePerOverrides,
+  resolveTopicConfig,
+  tieredConfigProblem
+} from '@gregor/config'
+import {
+  gregorVersion,
+  isInternalTopic,
+  isTieredTopic,
+  leftoverOf,
+  leftoverRecord,
+  leftovers,
+  type MetadataRecord
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { raiseFeature } from '../feature-levels.ts'
+import { refusal, type Refusal } from '../outcome.ts'
+import type { ControllerState } from '../state.ts'
+
+type Configs = ReadonlyMap<string, string>
+/** The records that go with a change of configs, or why it cannot be. */
+export type Consequences = Result<readonly MetadataRecord[], Refusal>
+
+/** Of `gregor.version`. An earlier broker would delete local segments that are not uploaded, and miss what is. */
+export const tierLevel = 3
+
+const invalid = (message: string): Consequences => err(refusal(ErrorCode.INVALID_CONFIG, message))
+
+/** A topic, which may be new, is to have these checked configs. */
+export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
+  const { image } = state
+  const topicId = image.topicByName(name)?.id
+  if (configs.get('remote.storage.enable') !== 'true') {
+    if (topicId === undefined || !isTieredTopic(image, name)) return ok([])
+    if (configs.get('remote.log.delete.on.disable') === 'true')
+      return ok([leftoverRecord(topicId, { state: 'emptying' })])
+    return invalid(
+      'Turning remote.storage.enable off deletes the records that only the bucket has: set remote.log.delete.on.disable=true with it. ' +
+        'To keep them and only stop uploads, leave it on and set remote.log.copy.disable=true'
+    )
+  }
+  const problem = enablingProblem(state, name, configs)
+  if (problem !== undefined) return invalid(problem)
+  const leftover = topicId && leftoverOf(image, topicId)
+  if (leftover && leftover.state !== 'swept') {
+    return invalid(
+      `The earlier objects of topic ${name} are still being deleted from the bucket. Set remote.storage.enable=true when they are gone`
+    )
+  }
+  const raised = raiseFeature(state, gregorVersion, tierLevel)
+  if ('code' in raised) return err(raised)
+  // An upload that arrives late is one of the topic's objects again.
+  return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
+}
+
+function enablingProblem(state: ControllerState, name: string, configs: Configs): string | undefined {
+  if (!state.config.values['remote.log.storage.system.enable']) {
+    return 'Tiered Storage functionality is disabled in the broker, so a topic cannot have remote.storage.enable=true. Set remote.log.storage.system.enable=true, gregor.tier.bucket and gregor.tier.endpoint on all nodes first'
+  }
+  if (isInternalTopic(name)) return `The internal topic ${name} cannot have remote.storage.enable=true`
+  return nodesOf(state)
+    .map((id) => tieredConfigProblem(resolveTopicConfig(configs, brokerConfigSources(state.image, id, state.config))))
+    .find((problem) => problem !== undefined)
+}
+
+/** A broker, or with '' all of them, is to have these configs. Tiered topics may take their defaults from there. */
+export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
+  const { image, config } = state
+  const tiered = tieredNames(state)
+  for (const id of broker === '' ? nodesOf(state) : [Number(broker) as BrokerId]) {
+    const sources = brokerConfigSources(image, id, config)
+    const before = problemsWith(sources)
+    const after = problemsWith({ ...sources, [broker === '' ? 'dynamicDefault' : 'dynamic']: configs })
+    for (const name of tiered) {
+      const overrides = image.configOverrides(ConfigResourceType.topic, name)
+      const { problem } = after(overrides)
+      if (problem === undefined || problem === before(overrides).problem) continue
+      return invalid(`The tiered topic ${name} takes this default: give it a value of its own first. ${problem}`)
+    }
+  }
+  return ok([])
+}
+
+/** Why `gregor.version` cannot go below `tierLevel`. */
+export function whatNeedsTier(state: ControllerState): string | undefined {
+  const [name] = tieredNames(state)
+  if (name !== undefined) {
+    return `Topic ${name} keeps records in a bucket, which that version cannot read. Turn its remote.storage.enable off first.`
+  }
+  if (leftovers(state.image).size === 0) return undefined
+  return 'The bucket has objects of deleted topics, which that version would leave there. Set gregor.tier.undelete.ms=0, and wait a quarter of an hour.'
+}
+
+const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { problem: string | undefined }) =>
+  oncePerOverrides((overrides) => ({ problem: tieredConfigProblem(resolveTopicConfig(overrides, sources)) }))
+
+const tieredNames = ({ image }: ControllerState): string[] =>
+  Array.from(image.topics.values(), ({ name }) => name).filter((name) => isTieredTopic(image, name))
+
+/** This node, and the brokers that have defaults of their own. */
+function nodesOf({ image, config }: ControllerState): BrokerId[] {
+  const hasOwn = (id: BrokerId): boolean => image.configOverrides(ConfigResourceType.broker, String(id)).size > 0
+  return [config.values['node.id'] as BrokerId, ...[...image.brokers.keys()].filter(hasOwn)]
+}

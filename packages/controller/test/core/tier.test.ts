@@ -1,0 +1,177 @@
+import { describe, expect, test } from '@jest/globals'
+import { ConfigResourceType } from '@gregor/config'
+import { finalizedLevel, gregorVersion, type KeptTopic, leftoverOf, originOf } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { alterConfigs, incrementalAlterConfigs } from '../../src/core/admin/alter-configs.ts'
+import { deleteTopics } from '../../src/core/admin/delete-topics.ts'
+import { updateFeatures } from '../../src/core/admin/update-features.ts'
+import { changeTier } from '../../src/core/tier/tier-changes.ts'
+import { CoreHarness } from '../support/core-harness.ts'
+
+type Configs = Readonly<Record<string, string>>
+
+const tiered = { 'remote.storage.enable': 'true' }
+const turnedOff = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
+const dayMs = 86_400_000
+
+function cluster(settings: Configs = {}): CoreHarness {
+  const controller = new CoreHarness({ 'remote.log.storage.system.enable': 'true', ...settings })
+  controller.up(1, 2)
+  return controller
+}
+
+/** A cluster with the tiered topic t. */
+function withTopic(settings: Configs = {}) {
+  const controller = cluster(settings)
+  controller.createTopic('t', [[1, 2]], tiered)
+  const topicId = controller.image.topicByName('t')!.id
+  return {
+    controller,
+    topicId,
+    state: () => leftoverOf(controller.image, topicId)?.state,
+    step: (kind: 'empty' | 'swept' | 'forget') => controller.ask(changeTier({ kind, topicId }))?.message,
+    remove: () => controller.ask(deleteTopics({ topicNames: ['t'], topics: [], timeoutMs: 1000 }))
+  }
+}
+
+/** Null deletes a config. Returns why it is refused. */
+function alter(controller: CoreHarness, name: string, changes: Readonly<Record<string, string | null>>): string | null {
+  const configs = Object.entries(changes).map(([key, value]) => ({
+    name: key,
+    value,
+    configOperation: value === null ? 1 : 0
+  }))
+  const resourceType = /^\d*$/.test(name) ? ConfigResourceType.broker : ConfigResourceType.topic
+  const resources = [{ resourceType, resourceName: name, configs }]
+  const [answer] = controller.ask(incrementalAlterConfigs({ resources, validateOnly: false })).responses
+  expect([ErrorCode.NONE, ErrorCode.INVALID_CONFIG]).toContain(answer!.errorCode)
+  return answer!.errorMessage ?? null
+}
+
+describe('the configs of a tiered topic', () => {
+  test.each<[Configs, RegExp]>([
+    [{ 'cleanup.policy': 'compact' }, /needs cleanup.policy=delete/],
+    [{ 'cleanup.policy': 'delete,compact' }, /needs cleanup.policy=delete/],
+    [{ 'retention.ms': '10', 'local.retention.ms': '11' }, /local.retention.ms \(11\) .* retention.ms \(10\)/],
+    [{ 'local.retention.ms': '-1' }, /\(-1, no limit\) must not be above retention.ms \(604800000\)/],
+    [{ 'retention.bytes': '10', 'local.retention.bytes': '11' }, /must not be above retention.bytes/],
+    [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
+    [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
+    [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
+  ])('%j is refused, however it comes about', (configs, message) => {
+    const { controller } = withTopic()
+    expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
+    expect(alter(controller, 't', configs)).toMatch(message)
+    controller.createTopic('plain', [[1]], configs)
+    expect(alter(controller, 'plain', tiered)).toMatch(message)
+  })
+
+  test.each<Configs>([
+    { 'cleanup.policy': '' },
+    { 'retention.ms': '-1', 'local.retention.ms': '-1' },
+    { 'retention.ms': '10', 'local.retention.ms': '10', 'remote.log.copy.disable': 'true' },
+    { 'local.retention.ms': '5', 'remote.copy.lag.ms': '5', 'remote.copy.lag.bytes': '99' }
+  ])('%j is accepted', (configs) => {
+    expect(alter(withTopic().controller, 't', configs)).toBeNull()
+  })
+
+  test('a cluster without a bucket and internal topics have no tier', () => {
+    const without = cluster({ 'remote.log.storage.system.enable': 'false' })
+    expect(() => without.createTopic('t', [[1]], tiered)).toThrow('Set remote.log.storage.system.enable=true')
+    expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
+  })
+
+  test("the brokers' defaults count, and cannot change against a tiered topic", () => {
+    expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
+    const { controller } = withTopic()
+    const compact = { 'log.cleanup.policy': 'compact' }
+    for (const broker of ['', '2']) expect(alter(controller, broker, compact)).toMatch('The tiered topic t takes')
+    expect(alter(controller, 't', { 'cleanup.policy': 'delete' })).toBeNull()
+    expect(alter(controller, '2', compact)).toBeNull()
+    expect(alter(controller, 't', { 'cleanup.policy': null })).toMatch('needs cleanup.policy=delete')
+  })
+
+  test('remote.log.delete.on.disable: the tier is turned off only with it, and on again once it is empty', () => {
+    const { controller, state, step } = withTopic()
+    for (const value of ['false', null]) {
+      expect(alter(controller, 't', { 'remote.storage.enable': value })).toMatch(
+        'set remote.log.delete.on.disable=true'
+      )
+    }
+    const resources = [{ resourceType: ConfigResourceType.topic, resourceName: 't', configs: [] }]
+    const { responses } = controller.ask(alterConfigs({ resources, validateOnly: false }))
+    expect(responses[0]!.errorCode).toBe(ErrorCode.INVALID_CONFIG)
+    expect([alter(controller, 't', turnedOff), state()]).toEqual([null, 'emptying'])
+    expect(alter(controller, 't', tiered)).toMatch('still being deleted')
+    step('swept')
+    expect([alter(controller, 't', tiered), state()]).toEqual([null, undefined])
+    expect(step('empty')).toMatch('are to stay')
+  })
+})
+
+describe('gregor.version 3', () => {
+  test('waits for the last broker', () => {
+    const controller = cluster()
+    controller.register(3, { features: 'gregor.version=1-2' })
+    expect(() => controller.createTopic('t', [[1]], tiered)).toThrow('Broker 3 runs a version that cannot keep records')
+    expect(finalizedLevel(controller.image, gregorVersion)).toBe(1)
+  })
+
+  test('stays until nothing is left in the bucket', () => {
+    const { controller, step } = withTopic()
+    const featureUpdates = [{ feature: 'gregor.version', maxVersionLevel: 2, upgradeType: 2, allowDowngrade: true }]
+    const lower = () =>
+      controller.ask((state) => updateFeatures(state, { featureUpdates, validateOnly: false, timeoutMs: 1 }))
+        .errorMessage
+    expect(lower()).toMatch('Topic t keeps records in a bucket')
+    alter(controller, 't', turnedOff)
+    step('forget')
+    expect(lower()).toMatch('The bucket has objects')
+    step('swept')
+    step('forget')
+    expect([lower(), finalizedLevel(controller.image, gregorVersion)]).toEqual([null, 2])
+  })
+})
+
+describe('a deleted tiered topic', () => {
+  const origin = { epoch: 50, partitions: [{ startOffset: 3, endOffset: 9, epochs: [] }] }
+
+  function deleted() {
+    const made = withTopic()
+    const { controller, topicId } = made
+    made.remove()
+    const { manifest, deletedMs } = leftoverOf(controller.image, topicId) as KeptTopic
+    const change = { topicId, manifest, origin, deletedMs, nextProducerId: 7000, validateOnly: false }
+    return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
+  }
+
+  test('gregor.tier.undelete.ms: is emptied only after this time, and cannot come back from then on', () => {
+    const { controller, state, step, restore } = deleted()
+    controller.nowMs += dayMs - 1
+    expect([step('empty'), state()]).toEqual([expect.stringMatching('are to stay'), 'kept'])
+    alter(controller, '', { 'gregor.tier.undelete.ms': String(dayMs - 1) })
+    expect([step('empty'), state()]).toEqual([undefined, 'emptying'])
+    expect(restore()).toBe('Its objects are being deleted')
+    step('swept')
+    step('forget')
+    expect(restore()).toMatch('has changed meanwhile')
+  })
+
+  test('comes back once, with its id and higher epochs, and is not emptied then', () => {
+    const { controller, topicId, step, restore, remove } = deleted()
+    controller.nowMs += dayMs
+    expect([restore(), restore()]).toEqual([undefined, undefined])
+    expect(controller.partition('t')).toMatchObject({ topicId, leaderEpoch: 50, partitionEpoch: 50 })
+    expect([originOf(controller.image, topicId), controller.image.nextProducerId]).toEqual([origin, 7000])
+    expect(step('empty')).toMatch('are to stay')
+    remove()
+    expect(originOf(controller.image, topicId)).toBeUndefined()
+    expect(leftoverOf(controller.image, topicId)).toMatchObject({ state: 'kept', epoch: 50 })
+  })
+
+  test('does not replace a newer topic of its name', () => {
+    const { controller, restore, state } = deleted()
+    controller.createTopic('t', [[1]])
+    expect([restore(), state()]).toEqual([expect.stringMatching('Another topic has the name t'), 'kept'])
+  })
+})

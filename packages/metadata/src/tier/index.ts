@@ -1,0 +1,3 @@
+export * from './leftovers.ts'
+export * from './manifest.ts'
+export * from './origins.ts'

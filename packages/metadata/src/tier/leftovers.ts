@@ -1,0 +1,39 @@
+import { TopicId } from '@gregor/base'
+import type { ConfigRecord } from '../records.ts'
+import type { MetadataImage } from '../types.ts'
+import type { TopicManifest } from './manifest.ts'
+
+/** A deleted topic whose objects are all there. It can come back. */
+export interface KeptTopic {
+  readonly state: 'kept'
+  readonly deletedMs: number
+  /** No leader epoch or partition epoch of the topic was higher. */
+  readonly epoch: number
+  readonly manifest: TopicManifest
+}
+
+/**
+ * The objects of a topic that was deleted, or whose tier was turned off. `emptying`: they are being deleted. `swept`: none is left,
+ * but an upload may still arrive.
+ */
+export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
+
+type Image = Pick<MetadataImage, 'configOverrides'>
+
+/** Stored as configs of a resource type that Kafka does not have. The key is the id of a topic, the value is JSON. */
+const resourceType = 1_007
+
+export function leftoverOf(image: Image, topicId: TopicId): Leftover | undefined {
+  const text = image.configOverrides(resourceType, '').get(topicId)
+  return text === undefined ? undefined : (JSON.parse(text) as Leftover)
+}
+
+export function leftovers(image: Image): Map<TopicId, Leftover> {
+  const stored = image.configOverrides(resourceType, '')
+  return new Map(Array.from(stored, ([topicId, text]) => [TopicId(topicId), JSON.parse(text) as Leftover]))
+}
+
+/** Undefined forgets it. */
+export function leftoverRecord(topicId: TopicId, leftover: Leftover | undefined): ConfigRecord {
+  return { type: 'config', resourceType, resourceName: '', key: topicId, value: leftover && JSON.stringify(leftover) }
+}

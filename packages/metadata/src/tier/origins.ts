@@ -1,0 +1,41 @@
+import type { TopicId } from '@gregor/base'
+import type { ConfigRecord } from '../records.ts'
+import type { MetadataImage } from '../types.ts'
+
+/** What the bucket had of a partition when it came back. */
+export interface PartitionOrigin {
+  readonly startOffset: number
+  readonly endOffset: number
+  /** The leader epochs of these records. */
+  readonly epochs: readonly (readonly [epoch: number, startOffset: number])[]
+}
+
+/**
+ * Where the logs of a topic begin that was restored or undeleted. It is in the metadata, so that all replicas begin alike and need no
+ * bucket for it. It stays as long as the topic: a broker may come back at any time with a log from before.
+ */
+export interface TopicOrigin {
+  /** Its first leader epoch. All earlier records have lower ones. */
+  readonly epoch: number
+  readonly partitions: readonly PartitionOrigin[]
+}
+
+/** Stored as configs of a resource type that Kafka does not have. The name is the id of a topic, the value is JSON. */
+const resourceType = 1_008
+const key = 'origin'
+
+/** Each partition asks for it. The metadata replaces the map when it changes. */
+const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
+
+export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {
+  const stored = image.configOverrides(resourceType, topicId)
+  const text = stored.get(key)
+  if (text === undefined) return undefined
+  if (!parsed.has(stored)) parsed.set(stored, JSON.parse(text) as TopicOrigin)
+  return parsed.get(stored)
+}
+
+/** Undefined forgets it. */
+export function originRecord(topicId: TopicId, origin: TopicOrigin | undefined): ConfigRecord {
+  return { type: 'config', resourceType, resourceName: topicId, key, value: origin && JSON.stringify(origin) }
+}
