@@ -90,6 +90,8 @@ export interface FetchRequest {
   readonly entries: readonly FetchEntry[]
   /** Undefined = only leaders answer. */
   readonly followerReads?: FollowerReads | undefined
+  /** False = records in the tier are only asked for, and not waited for beyond `maxWaitMs`. */
+  readonly waitsForTier?: boolean | undefined
   /** Undefined = there is memory for `maxBytes`. */
   readonly room?: FetchRoom | undefined
 }

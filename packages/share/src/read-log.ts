@@ -8,6 +8,7 @@ export interface LogRead {
   /** The first batch may be larger. */
   readonly maxBytes: number
   readonly readCommitted: boolean
+  readonly waitsForTier?: boolean
   readonly room?: FetchRoom | undefined
 }
 
@@ -15,13 +16,11 @@ export interface LogRead {
 export function readLog(
   replicas: SharePorts['replicas'],
   { topicId, partition }: SharePartitionKey,
-  { fetchOffset, maxBytes, readCommitted, room }: LogRead
+  { fetchOffset, maxBytes, ...more }: LogRead
 ): Promise<FetchOutcome> {
   const epochs = { currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH }
   const entries = [{ topicId, partition, fetchOffset: Offset(fetchOffset), maxBytes, ...epochs }]
   return new Promise((resolve) => {
-    replicas.fetch({ maxWaitMs: 0, minBytes: 0, maxBytes, readCommitted, entries, room }, ([outcome]) =>
-      resolve(outcome!)
-    )
+    replicas.fetch({ maxWaitMs: 0, minBytes: 0, maxBytes, entries, ...more }, ([outcome]) => resolve(outcome!))
   })
 }

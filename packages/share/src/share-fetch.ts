@@ -154,6 +154,8 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
+        // A slow bucket holds up a fetch once, and not for each partition or while records are locked for it.
+        waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
       })

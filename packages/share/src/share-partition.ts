@@ -38,6 +38,7 @@ export interface Taking {
   readonly maxBytes: number
   /** A batch beyond `maxBytes` is delivered only as the first of a response (KIP-74). */
   readonly isFirst: boolean
+  readonly waitsForTier: boolean
   readonly room: FetchRoom | undefined
   /** Whether the member is still there when the read is over. */
   readonly isWanted: () => boolean
@@ -172,7 +173,7 @@ export class SharePartition implements LogWatcher {
   /** Reads at `fetchOffset`, and acquires what it finds. Resolves with whether another read could bring more. */
   async take(fetchOffset: number, taking: Taking): Promise<Result<boolean, Refusal>> {
     const { ports } = this.#options
-    const { delivery, delivered, room } = taking
+    const { delivery, delivered, room, waitsForTier } = taking
     const state = this.state!
     const readCommitted = readsCommitted(state.rules)
     const wantedBytes = Math.ceil(Math.min(delivery.recordsLeft, state.locksLeft) * this.#bytesPerRecord * 1.25)
@@ -183,6 +184,7 @@ export class SharePartition implements LogWatcher {
       fetchOffset,
       maxBytes,
       readCommitted,
+      waitsForTier,
       room
     })
     this.#isReading = false

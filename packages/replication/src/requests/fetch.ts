@@ -112,7 +112,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)
     if (coming === undefined) return false
-    this.#coldWaitMs = cold!.waitMs
+    if (this.#request.waitsForTier !== false) this.#coldWaitMs = cold!.waitMs
     void coming.then(() => this.#fetcher.answerSoon(this))
     return true
   }
