@@ -48,6 +48,12 @@ export interface Session {
     address: Address,
     path: string
   ) => Promise<{ readonly status: number; readonly text: string }>
+  /** The same for a route that changes something, and may take `answerMs` for it. */
+  readonly httpPostAsUser?: (
+    address: Address,
+    path: string,
+    answerMs: number
+  ) => Promise<{ readonly status: number; readonly text: string }>
   /** Whether the output is a terminal. */
   readonly terminal: boolean
 }

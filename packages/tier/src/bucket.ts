@@ -19,6 +19,9 @@ export class BucketError extends Error {
   }
 }
 
+/** An upload of an earlier leader, or one that seemed to fail, has arrived by then or never will. */
+export const LATE_UPLOAD_MS = 15 * 60_000
+
 export interface ObjectBody {
   readonly sizeBytes: number
   readonly crc32c: number

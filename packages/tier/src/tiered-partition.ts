@@ -1,5 +1,6 @@
 import { asError, Offset } from '@gregor/base'
 import { isTiered, type LocalSegment, type PartitionLog } from '@gregor/log'
+import { LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers } from './core/tier-rules.ts'
 import { expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
@@ -7,9 +8,6 @@ import { ColdReader, missingRecords } from './read/cold-reader.ts'
 import type { Activity, TierProblem, TierReport } from './reports.ts'
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
-
-/** An upload of an earlier leader, or one that seemed to fail, has arrived by then or never will. */
-const LATE_UPLOAD_MS = 15 * 60_000
 
 /** A tiered partition while this broker leads it: uploads its closed segments, and applies retention to both tiers. */
 export class TieredPartition {

@@ -55,8 +55,9 @@ export async function runOnCluster(
         status: (line) => statusLine.show(line),
         httpDate,
         httpGet,
-        httpGetAsUser: async (address, path) =>
-          (await import('./http-as-user.ts')).httpGetAsUser(dialing, address, path),
+        httpGetAsUser: async (address, path) => (await import('./http-as-user.ts')).httpAsUser(dialing, address, path),
+        httpPostAsUser: async (address, path, answerMs) =>
+          (await import('./http-as-user.ts')).httpAsUser(dialing, address, path, { method: 'POST', answerMs }),
         lines: (bytesMax) => linesOf((input = process.stdin), bytesMax),
         secret: (prompt) => readSecret(prompt, stopping),
         terminal: process.stdout.isTTY

@@ -10,6 +10,7 @@ import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
 import { addQueue } from './queue.ts'
 import { addQuorum } from './quorum.ts'
+import { addRestore } from './restore.ts'
 import { addTopics } from './topics.ts'
 import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
@@ -32,6 +33,7 @@ export function addOperatorCommands(program: Command): void {
   addQueue(program)
   addWhy(program)
   addDoctor(program)
+  addRestore(program)
   addLog(program)
   addCompletion(program)
 }

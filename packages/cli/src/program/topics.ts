@@ -3,10 +3,11 @@ import type { AlterTopicOptions } from '../commands/topics/alter.ts'
 import type { CreateTopicOptions } from '../commands/topics/create.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import type { TrimTopicOptions } from '../commands/topics/trim.ts'
+import { addUndelete } from './restore.ts'
 import { clusterCommand, collect, collectPair, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addTopics(program: Command): void {
-  const topics = family(program, 'topics', 'list, describe, create, alter, trim and delete topics')
+  const topics = family(program, 'topics', 'list, describe, create, alter, trim, delete and undelete topics')
   clusterCommand(topics, 'list', 'list topics, their partitions, and how many of these lack replicas or a leader')
     .option('--internal', 'include internal topics')
     .action((options: ClusterOptions & { readonly internal?: true }) =>
@@ -68,6 +69,7 @@ export function addTopics(program: Command): void {
     .action((names: readonly string[], options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/topics/delete.ts')).deleteTopics(session, names))
     )
+  addUndelete(topics)
 }
 
 const placeInLog = (text: string): number | 'latest' => (text === 'latest' ? text : wholeNumber()(text))

@@ -37,6 +37,8 @@ export interface TopicFiguresList {
 export interface TopicSummary extends TopicRow {
   /** Null without the right to see configs. */
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
+  /** For how long after a deletion it could come back from the bucket; 0 = not at all. */
+  readonly undeleteMs: number
   readonly denied: Readonly<Record<'read' | 'write' | 'grow' | 'delete', string | undefined>>
 }
 

@@ -1,5 +1,6 @@
 import { wayText } from '@gregor/cli/commands/moves/move-text'
 import { explainPartition } from '@gregor/cli/commands/why/why'
+import { brokerValues } from '@gregor/config'
 import { type HttpRequest, rights } from '@gregor/http'
 import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { healthOf } from '../partition-health.ts'
@@ -59,10 +60,12 @@ export function describeTopic(request: HttpRequest): TopicSummary {
   const topic = topicOf(request, rights.topic.describe)
   const lacks = (operation: keyof typeof rights.topic) => request.caller.lacks(rights.topic[operation], topic.name)
   const config = configOf(request.node, topic.name)
+  const values = brokerValues(request.node.metadata.image, request.node.nodeId, request.node.config)
   const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
   return {
     ...rowMaker(request)(topic),
     keeps: lacks('describeConfigs') === undefined ? keeps : null,
+    undeleteMs: config['remote.storage.enable'] ? values['gregor.tier.undelete.ms'] : 0,
     denied: { read: lacks('read'), write: lacks('write'), grow: lacks('alter'), delete: lacks('delete') }
   }
 }

@@ -3,6 +3,7 @@ import { sessionRoutes } from '@gregor/http/server'
 import { adminRoutes } from '../node/admin-answers.ts'
 import { routes as consoleRoutes } from './console-routes.ts'
 import { pageRoutes } from './page-routes.ts'
+import { routes as recoveryRoutes } from './recovery-routes.ts'
 import { routes as registryRoutes } from './registry-routes.ts'
 import { routes as restRoutes } from './rest-routes.ts'
 import { routes as shareRoutes } from './share-routes.ts'
@@ -26,7 +27,7 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
     {
       title: 'Records, topics and groups',
       introduction: 'The [guide to HTTP](../http.md) has examples.',
-      routes: [...restRoutes(wiring), ...shareRoutes(wiring)]
+      routes: [...restRoutes(wiring), ...shareRoutes(wiring), ...recoveryRoutes(wiring)]
     },
     {
       title: 'Schema registry',

@@ -1,10 +1,19 @@
 import { join } from 'node:path'
 import { asError, type Timer } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
+import type { ControllerNode } from '@gregor/controller'
 import type { LogManager, PartitionLog } from '@gregor/log'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { ColdRecordsOf, LeadershipEvent, Replicas } from '@gregor/replication'
-import { type Bucket, ClusterPrefix, RemoteLogManager, type TierReport } from '@gregor/tier'
+import {
+  type Bucket,
+  ClusterPrefix,
+  RemoteLogManager,
+  type TierReport,
+  TopicKeeper,
+  type TopicRecovery,
+  topicRecovery
+} from '@gregor/tier'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { Platform } from './platform.ts'
 
@@ -12,6 +21,7 @@ export interface TierParts {
   readonly config: NodeConfig
   readonly platform: Platform
   readonly image: MetadataImage
+  readonly controller: ControllerNode
   readonly logs: LogManager
   readonly replicas: Replicas
 }
@@ -28,6 +38,8 @@ const CLAIM_PAUSE_MS_MAX = 60_000
 export class NodeTier {
   /** Its `bucket` is the cluster's part. */
   readonly prefix: ClusterPrefix
+  readonly recovery: TopicRecovery
+  readonly #keeper: TopicKeeper
   readonly #parts: TierParts
   readonly #whole: WholeBucket
   /** Undefined on a node that is only a controller. */
@@ -39,7 +51,7 @@ export class NodeTier {
   #isClosed = false
 
   constructor(bucket: WholeBucket, parts: TierParts) {
-    const { config, platform, image, logs, replicas } = parts
+    const { config, platform, image, controller, logs, replicas } = parts
     this.#parts = parts
     this.#whole = bucket
     this.prefix = new ClusterPrefix({
@@ -48,6 +60,9 @@ export class NodeTier {
       clock: platform.clock,
       clusterId: () => image.clusterId
     })
+    const topicPorts = { ...platform, nodeId: config.nodeId, config: config.broker, prefix: this.prefix, controller }
+    this.#keeper = new TopicKeeper(topicPorts)
+    this.recovery = topicRecovery(topicPorts)
     if (!config.roles.broker) return
     const logDir = logs.paths.find((path) => !logs.offlineDirs.includes(path)) ?? config.metadataDir
     this.#manager = new RemoteLogManager(
@@ -74,7 +89,9 @@ export class NodeTier {
     return this.#claimProblem
   }
 
-  apply({ configs, clusterIdSet }: MetadataDelta): void {
+  apply(delta: MetadataDelta): void {
+    const { configs, clusterIdSet } = delta
+    this.#keeper.apply(delta)
     const { config, image } = this.#parts
     if (configs.length > 0) this.#manager?.configure(brokerValues(image, config.nodeId, config.broker))
     if (clusterIdSet) void this.#claim(CLAIM_PAUSE_MS_MIN)
@@ -83,6 +100,7 @@ export class NodeTier {
   close(): void {
     this.#isClosed = true
     this.#claimTimer?.cancel()
+    this.#keeper.close()
     this.#manager?.close()
     this.#whole.close?.()
   }

@@ -369,6 +369,7 @@ class Node {
       config: this.#config,
       platform: platformFor(platform, 'tier'),
       image,
+      controller,
       logs: this.#logs,
       replicas
     })

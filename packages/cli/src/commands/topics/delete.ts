@@ -4,13 +4,16 @@ import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { answerText } from '../../client/checked.ts'
 import { unknownTopic } from '../../client/cluster.ts'
 import { CommandError } from '../../faults.ts'
+import { duration } from '../../format/units.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
+import { undeletable } from '../recovery/undelete-time.ts'
 
 const deletionMs = 15_000
 
 /** `gregor topics delete TOPIC...`. Deletes as many as possible, and fails when one could not be deleted. */
 export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<Report> {
+  const kept = await undeletable(cluster, names)
   const connection = await cluster.any()
   const { responses } = await connection.request(
     DeleteTopicsApi,
@@ -29,5 +32,10 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
     const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
     throw new CommandError(`${failures.join('; ')}${done}`)
   }
-  return { json: { deleted }, text: `deleted: ${deleted.join(', ')}` }
+  const text = `deleted: ${deleted.join(', ')}`
+  if (kept === undefined) return { json: { deleted }, text }
+  const hints = kept.topics.map(
+    (name) => `For ${duration(kept.forMs)}, \`gregor topics undelete ${name}\` brings back what the bucket has of it.`
+  )
+  return { json: { deleted, undeletable: kept }, text: [text, ...hints].join('\n') }
 }

@@ -3,7 +3,7 @@ import type { SharePartitionReport } from '@gregor/share'
 import type { Address } from '../../client/address.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
-import { adminPort } from '../admin-port.ts'
+import { type AdminServer, adminServers } from '../admin-port.ts'
 
 /** What the leader of a partition says about a share group. */
 export interface LeaderReport extends SharePartitionReport {
@@ -51,18 +51,6 @@ export async function leaderReports(
     }
   }
   return { partitions: [], missing: [failures[0] ?? 'no broker tells its admin.port; --admin names an admin server'] }
-}
-
-type AdminServer = Address & { readonly id: number }
-
-/** The broker that the user has named comes first. */
-async function* adminServers({ cluster }: Session): AsyncGenerator<AdminServer> {
-  const { host: named } = (await cluster.any()).address
-  const brokers = [...(await cluster.brokers()).values()]
-  for (const { id, host } of brokers.toSorted((a, b) => Number(b.host === named) - Number(a.host === named))) {
-    const port = await adminPort(cluster, id)
-    if (port !== undefined) yield { id, host, port }
-  }
 }
 
 async function ask({ httpGet, httpGetAsUser }: Session, server: AdminServer, url: string): Promise<GroupReports> {

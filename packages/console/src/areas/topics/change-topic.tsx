@@ -1,7 +1,18 @@
 import type { TopicPartitionRow, TopicSummary } from '@gregor/console-api/answers'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { ActDialog, api, Callout, commandLine, navigate, notify, path, plural, TextField } from '../../ui/index.ts'
+import {
+  ActDialog,
+  api,
+  Callout,
+  commandLine,
+  durationText,
+  navigate,
+  notify,
+  path,
+  plural,
+  TextField
+} from '../../ui/index.ts'
 import { PartitionSelect } from './partition-select.tsx'
 
 interface Props {
@@ -9,7 +20,11 @@ interface Props {
   readonly onClose: () => void
 }
 
-export function DeleteTopic({ topic: { name }, facts, onClose }: Props & { readonly facts: ComponentChildren }) {
+export function DeleteTopic({
+  topic: { name, undeleteMs },
+  facts,
+  onClose
+}: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
     // Not by `api.delete`, after which this page would read the topic again.
     await api.open('DELETE', path`topics/${name}`)
@@ -20,13 +35,22 @@ export function DeleteTopic({ topic: { name }, facts, onClose }: Props & { reado
     <ActDialog
       danger
       title={`Delete ${name}`}
-      act={`Delete ${name} for ever`}
+      act={undeleteMs > 0 ? `Delete ${name}` : `Delete ${name} for ever`}
       confirmName={name}
       command={commandLine('gregor', 'topics', 'delete', name)}
       onAct={remove}
       onClose={onClose}
     >
-      <Callout tone="warn">The topic, its records and the offsets that groups have in it are deleted for ever.</Callout>
+      {undeleteMs > 0 ? (
+        <Callout tone="warn">
+          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> brings back what the bucket has. Newer
+          records and the offsets that groups have in the topic are deleted for ever.
+        </Callout>
+      ) : (
+        <Callout tone="warn">
+          The topic, its records and the offsets that groups have in it are deleted for ever.
+        </Callout>
+      )}
       {facts}
     </ActDialog>
   )

@@ -1,0 +1,4 @@
+/** Routes of admin servers. */
+export const deletedPath = '/tier/deleted'
+export const undeletePath = '/tier/undelete'
+export const restorePath = '/tier/restore'

@@ -1,0 +1,61 @@
+import { type LeaderEpoch, Offset } from '@gregor/base'
+import type { LogPrefix } from '@gregor/log'
+import type { ConfigTexts, TopicManifest } from '@gregor/metadata'
+import type { History, Link } from './chain.ts'
+import type { TierObject } from './object-keys.ts'
+
+const DAY_MS = 86_400_000
+
+/** The last object of the last leader. After an unclean election an earlier one may have uploaded higher offsets, which do not count. */
+export const newestOf = (objects: readonly TierObject[]): TierObject =>
+  objects.reduce((best, one) => ((one.lastEpoch - best.lastEpoch || one.endOffset - best.endOffset) > 0 ? one : best))
+
+/** The history of a log that ends with an object. It knows only the epochs that have records. */
+export function historyOf({ epochs, endOffset }: Pick<LogPrefix, 'epochs' | 'endOffset'>): History {
+  return {
+    nextEpoch: (after) => epochs.find(({ epoch }) => epoch > after),
+    endOffsetForEpoch: (wanted: LeaderEpoch) => {
+      const at = epochs.findIndex(({ epoch }) => epoch === wanted)
+      return at === -1 ? undefined : { epoch: wanted, endOffset: epochs[at + 1]?.startOffset ?? endOffset }
+    },
+    logStartOffset: epochs[0]?.startOffset ?? Offset(0)
+  }
+}
+
+/** Offsets that no object has, between others that objects have. `endOffset` is the first one after them. */
+export interface Gap {
+  readonly startOffset: number
+  readonly endOffset: number
+}
+
+export function gapsOf(chain: readonly Link[]): Gap[] {
+  return chain
+    .slice(1)
+    .map(({ fromOffset }, at) => ({ startOffset: chain[at]!.endOffset, endOffset: fromOffset }))
+    .filter(({ startOffset, endOffset }) => startOffset < endOffset)
+}
+
+/**
+ * The configs with which a topic comes back, so that retention takes nothing of it at once, and a sentence for each change.
+ * `inherited`: what it would take from the brokers now. `oldestAgeMs`: of its oldest object.
+ */
+export function configsToRestore(
+  manifest: TopicManifest,
+  { inherited, oldestAgeMs }: { readonly inherited: ConfigTexts; readonly oldestAgeMs: number }
+): { readonly configs: ConfigTexts; readonly changes: readonly string[] } {
+  const pinned = Object.entries(manifest.inherited).filter(([key, value]) => inherited[key] !== value)
+  const configs = { ...Object.fromEntries(pinned), ...manifest.configs }
+  const changes = pinned.map(
+    ([key, value]) => `${key}=${value} is set for the topic, since that was the brokers' default.`
+  )
+  const before = { ...manifest.inherited, ...manifest.configs }
+  const retentionMs = Number(before['retention.ms'])
+  if (before['cleanup.policy'] === '' || retentionMs < 0 || oldestAgeMs <= retentionMs) return { configs, changes }
+  const days = Math.ceil(oldestAgeMs / DAY_MS) + 1
+  configs['retention.ms'] = String(days * DAY_MS)
+  if (configs['remote.log.copy.disable'] === 'true') configs['local.retention.ms'] = '-2'
+  const raised =
+    `retention.ms is raised to ${days} days, since its oldest records would be deleted at once. ` +
+    `To go back: gregor topics alter ${manifest.name} -c retention.ms=${retentionMs}`
+  return { configs, changes: [...changes, raised] }
+}

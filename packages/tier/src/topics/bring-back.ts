@@ -1,0 +1,87 @@
+import type { TopicId } from '@gregor/base'
+import { brokerConfigSources } from '@gregor/config'
+import { inheritedRetention, type KeptTopic, type TopicManifest } from '@gregor/metadata'
+import type { Bucket } from '../bucket.ts'
+import { configsToRestore } from '../core/recovery.ts'
+import type { TopicPorts } from './ports.ts'
+import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
+import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
+
+/** Leaders after the last upload had higher epochs. Clients remember these, and their late uploads must not pass for new records. */
+const EPOCH_MARGIN = 1000
+
+export interface Candidate {
+  readonly topicId: TopicId
+  readonly manifest: TopicManifest
+  /** Undefined = this cluster has not deleted it. */
+  readonly kept: KeptTopic | undefined
+}
+
+/** Makes a topic anew from its objects. It is one change of the metadata, so a crash leaves all of it or nothing. */
+export async function bringBack(
+  ports: TopicPorts,
+  { topicId, manifest, kept }: Candidate,
+  { bucket, dryRun, acceptLoss }: RecoveryOptions & { readonly bucket: Bucket }
+): Promise<RecoveredTopic> {
+  const surveys = await surveyTopic(bucket, topicId, manifest.partitions)
+  const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
+  const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
+  if (gaps.length > 0 && !acceptLoss) {
+    const advice = 'Put the missing objects back. Or give up the records before the gaps, for ever, with --accept-loss.'
+    return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
+  }
+  const { fitted, changes } = fit(ports, manifest, surveys)
+  const highest = (of: (survey: PartitionSurvey) => number): number =>
+    surveys.reduce((most, survey) => Math.max(most, of(survey)), 0)
+  const refusal = await ports.controller.client.changeTier({
+    kind: 'restore',
+    topicId,
+    manifest: fitted,
+    origin: {
+      epoch:
+        Math.max(
+          kept?.epoch ?? 0,
+          highest(({ lastEpoch }) => lastEpoch)
+        ) + EPOCH_MARGIN,
+      partitions: surveys.map(({ startOffset, endOffset, epochs }) => ({ startOffset, endOffset, epochs }))
+    },
+    nextProducerId: highest(({ nextProducerId }) => nextProducerId),
+    deletedMs: kept?.deletedMs,
+    validateOnly: dryRun
+  })
+  if (refusal !== undefined) return { ...found, outcome: 'failed', remarks: [`${refusal}.`] }
+  return { ...found, outcome: 'restored', remarks: [...gaps, ...changes] }
+}
+
+/** Adapts a topic to the cluster as it is now. */
+function fit(
+  { controller: { image }, nodeId, config, clock }: TopicPorts,
+  manifest: TopicManifest,
+  surveys: readonly PartitionSurvey[]
+): { readonly fitted: TopicManifest; readonly changes: readonly string[] } {
+  const nowMs = clock.wallMs()
+  const { configs, changes } = configsToRestore(manifest, {
+    inherited: inheritedRetention(manifest.configs, brokerConfigSources(image, nodeId, config)),
+    oldestAgeMs: surveys.reduce(
+      (most, { chain }) => Math.max(most, nowMs - (chain[0]?.object.maxTimestampMs ?? nowMs)),
+      0
+    )
+  })
+  const replicationFactor = Math.min(manifest.replicationFactor, image.brokers.size)
+  const fewer = `Its replication factor is ${replicationFactor} and not ${manifest.replicationFactor}, since the cluster has no more brokers.`
+  return {
+    fitted: { ...manifest, configs, replicationFactor },
+    changes: replicationFactor < manifest.replicationFactor ? [...changes, fewer] : changes
+  }
+}
+
+function describe({ startOffset, endOffset, chain, gaps }: PartitionSurvey, partition: number): RecoveredPartition {
+  const bytes = chain.reduce((sum, { object }) => sum + object.recordBytes, 0)
+  return { partition, startOffset, endOffset, bytes, newestMs: chain.at(-1)?.object.maxTimestampMs ?? null, gaps }
+}
+
+function gapText({ gaps, startOffset }: PartitionSurvey, partition: number): string | undefined {
+  if (gaps.length === 0) return undefined
+  const ranges = gaps.map((gap) => `${gap.startOffset} to ${gap.endOffset - 1}`).join(', ')
+  return `The bucket lacks the offsets ${ranges} of partition ${partition}, which can only begin at ${startOffset}.`
+}

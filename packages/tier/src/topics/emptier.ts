@@ -1,0 +1,72 @@
+import { Gate, type TopicId } from '@gregor/base'
+import { brokerValues } from '@gregor/config'
+import { type Leftover, leftovers } from '@gregor/metadata'
+import { LATE_UPLOAD_MS } from '../bucket.ts'
+import { topicNotesPrefix, topicPrefix } from '../core/object-keys.ts'
+import { noteKey } from './notes.ts'
+import type { TopicPorts } from './ports.ts'
+
+const DELETIONS_MAX = 8
+
+/** Deletes the objects of deleted topics, and of those whose tier was turned off. The next controller goes on from the metadata. */
+export class Emptier {
+  readonly #ports: TopicPorts
+  readonly #deletions = new Gate(DELETIONS_MAX)
+  /** Since when all lists of a topic were empty, by the monotonic clock. */
+  readonly #emptySinceMs = new Map<TopicId, number>()
+
+  constructor(ports: TopicPorts) {
+    this.#ports = ports
+  }
+
+  /** The topics whose objects are to go. */
+  due(): Map<TopicId, Leftover> {
+    const { controller, nodeId, config, clock } = this.#ports
+    const keptMs = brokerValues(controller.image, nodeId, config)['gregor.tier.undelete.ms']
+    const due = leftovers(controller.image)
+    for (const [topicId, leftover] of due) {
+      if (leftover.state === 'kept' && keptMs > 0 && clock.wallMs() < leftover.deletedMs + keptMs) due.delete(topicId)
+    }
+    for (const topicId of this.#emptySinceMs.keys()) {
+      if (due.get(topicId)?.state !== 'swept') this.#emptySinceMs.delete(topicId)
+    }
+    return due
+  }
+
+  /** Deletes one page of objects. Resolves with whether there is more to do at once. */
+  async step(topicId: TopicId, { state }: Leftover): Promise<boolean> {
+    const { prefix, controller } = this.#ports
+    const lists = [topicNotesPrefix(topicId), topicPrefix(topicId)].map((folder) => prefix.bucket.list(folder))
+    const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
+    if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
+    this.#emptySinceMs.delete(topicId)
+    // Only after the list: this node may be deposed, and the topic be back with new objects.
+    if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
+    // A topic that has lost objects must not be restored.
+    if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))
+    await this.#deleteAll(keys.filter((key) => key !== noteKey(topicId)))
+    return true
+  }
+
+  /** The first failure ends it. */
+  async #deleteAll(keys: readonly string[]): Promise<void> {
+    const failed = new AbortController()
+    const remove = async (key: string): Promise<void> => {
+      if (!failed.signal.aborted) await this.#ports.prefix.bucket.delete(key).catch((error) => failed.abort(error))
+    }
+    await Promise.all(keys.map((key) => this.#deletions.run(() => remove(key))))
+    failed.signal.throwIfAborted()
+  }
+
+  async #foundEmpty(topicId: TopicId, state: 'emptying' | 'swept'): Promise<void> {
+    const { controller, clock, logger } = this.#ports
+    const sinceMs = this.#emptySinceMs.get(topicId) ?? clock.monotonicMs()
+    this.#emptySinceMs.set(topicId, sinceMs)
+    if (state === 'emptying') {
+      await controller.client.changeTier({ kind: 'swept', topicId })
+      logger.info({ topicId }, 'the objects of a topic are deleted from the bucket')
+    } else if (clock.monotonicMs() - sinceMs > LATE_UPLOAD_MS) {
+      await controller.client.changeTier({ kind: 'forget', topicId })
+    }
+  }
+}

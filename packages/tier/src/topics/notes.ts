@@ -1,0 +1,76 @@
+import { TopicId } from '@gregor/base'
+import type { TopicManifest } from '@gregor/metadata'
+import { bodyOf, type Bucket, getIfThere, listAll } from '../bucket.ts'
+import { DamagedObjectError } from '../core/footer.ts'
+import { topicNotesPrefix } from '../core/object-keys.ts'
+
+/** What `topics/ID/topic.json` holds. */
+export interface TopicNote extends TopicManifest {
+  readonly writtenMs: number
+  readonly deletedMs?: number
+}
+
+/** What a cluster writes again and again while it has topics in the bucket. */
+export interface SignOfLife {
+  readonly writtenMs: number
+  readonly everyMs: number
+  /** Its topics that are not tiered, and the first of their names. */
+  readonly otherTopics: { readonly count: number; readonly names: readonly string[] }
+}
+
+export const signKey = 'alive.json'
+export const noteKey = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}topic.json`
+
+export const writeJson = (bucket: Bucket, key: string, value: TopicNote | SignOfLife): Promise<void> =>
+  bucket.put(key, bodyOf(Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)))
+
+export async function notedTopics(bucket: Bucket): Promise<TopicId[]> {
+  const listed = await listAll(bucket, 'topics/')
+  return listed.flatMap(({ key }) => {
+    const topicId = TopicId(key.split('/')[1]!)
+    return key === noteKey(topicId) ? [topicId] : []
+  })
+}
+
+export const readNote = (bucket: Bucket, topicId: TopicId): Promise<TopicNote | undefined> =>
+  readJson<TopicNote>(
+    bucket,
+    noteKey(topicId),
+    ({ name, partitions, replicationFactor, configs, inherited }) =>
+      typeof name === 'string' &&
+      isCount(partitions) &&
+      isCount(replicationFactor) &&
+      [configs, inherited].every(areTexts)
+  )
+
+export const readSign = (bucket: Bucket): Promise<SignOfLife | undefined> =>
+  readJson<SignOfLife>(
+    bucket,
+    signKey,
+    ({ writtenMs, everyMs, otherTopics }) => isCount(writtenMs) && isCount(everyMs) && Array.isArray(otherTopics?.names)
+  )
+
+async function readJson<Value>(
+  bucket: Bucket,
+  key: string,
+  isSound: (value: Partial<Value>) => boolean
+): Promise<Value | undefined> {
+  const bytes = await getIfThere(bucket, key)
+  if (bytes === undefined) return undefined
+  const value = parsed(bytes.toString())
+  if (isSound(value)) return value as Value
+  throw new DamagedObjectError(`the object ${key} is damaged: put back its earlier content, or delete it`)
+}
+
+function parsed(text: string): object {
+  try {
+    return (JSON.parse(text) as object | null) ?? {}
+  } catch {
+    return {}
+  }
+}
+
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) > 0
+
+const areTexts = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && Object.values(value).every((text) => typeof text === 'string')

@@ -1,0 +1,65 @@
+import type { TopicId } from '@gregor/base'
+import { brokerConfigSources } from '@gregor/config'
+import { isInternalTopic, isTieredTopic, leftovers, manifestOf } from '@gregor/metadata'
+import { noteKey, signKey, type TopicNote, writeJson } from './notes.ts'
+import type { TopicPorts } from './ports.ts'
+
+const OTHER_NAMES_MAX = 100
+
+/** Keeps in the bucket what `gregor restore` needs to know of a cluster. */
+export class Scribe {
+  readonly #ports: TopicPorts
+  /** The notes that the bucket has for sure. */
+  readonly #written = new Map<TopicId, string>()
+  /** Undefined = an earlier controller may have. */
+  #hasSigned: boolean | undefined
+
+  constructor(ports: TopicPorts) {
+    this.#ports = ports
+  }
+
+  /** Writes the notes that have changed. */
+  async writeNotes(): Promise<void> {
+    const { prefix, controller, clock } = this.#ports
+    const wanted = this.#wanted()
+    for (const topicId of this.#written.keys()) if (!wanted.has(topicId)) this.#written.delete(topicId)
+    for (const [topicId, note] of wanted) {
+      const text = JSON.stringify(note)
+      if (this.#written.get(topicId) === text || !controller.isActive) continue
+      this.#written.delete(topicId)
+      await writeJson(prefix.bucket, noteKey(topicId), { ...note, writtenMs: Math.floor(clock.wallMs()) })
+      this.#written.set(topicId, text)
+    }
+  }
+
+  /** Shows that the cluster lives, as long as it has anything that another one could take. */
+  async sign(everyMs: number): Promise<void> {
+    const { prefix, controller, clock } = this.#ports
+    const { image } = controller
+    if (this.#wanted().size > 0) {
+      const others = Array.from(image.topics.values(), ({ name }) => name).filter(
+        (name) => !isInternalTopic(name) && !isTieredTopic(image, name)
+      )
+      const otherTopics = { count: others.length, names: others.sort().slice(0, OTHER_NAMES_MAX) }
+      this.#hasSigned = true
+      await writeJson(prefix.bucket, signKey, { writtenMs: Math.floor(clock.wallMs()), everyMs, otherTopics })
+    } else if (this.#hasSigned ?? leftovers(image).size > 0) {
+      await prefix.bucket.delete(signKey)
+      this.#hasSigned = false
+    }
+  }
+
+  #wanted(): Map<TopicId, Omit<TopicNote, 'writtenMs'>> {
+    const { controller, nodeId, config } = this.#ports
+    const { image } = controller
+    const sources = brokerConfigSources(image, nodeId, config)
+    const notes = new Map<TopicId, Omit<TopicNote, 'writtenMs'>>()
+    for (const topic of image.topics.values()) {
+      if (isTieredTopic(image, topic.name)) notes.set(topic.id, manifestOf(image, topic, sources))
+    }
+    for (const [topicId, leftover] of leftovers(image)) {
+      if (leftover.state === 'kept') notes.set(topicId, { ...leftover.manifest, deletedMs: leftover.deletedMs })
+    }
+    return notes
+  }
+}

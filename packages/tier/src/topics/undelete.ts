@@ -1,0 +1,30 @@
+import { TopicId } from '@gregor/base'
+import { brokerValues } from '@gregor/config'
+import { leftoverOf, leftovers } from '@gregor/metadata'
+import { bringBack } from './bring-back.ts'
+import type { TopicPorts } from './ports.ts'
+import type { DeletedTopic, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
+
+/** The topics that can come back, the one that was deleted last first. */
+export function deletedTopics({ controller: { image }, nodeId, config }: TopicPorts): DeletedTopic[] {
+  const keptMs = brokerValues(image, nodeId, config)['gregor.tier.undelete.ms']
+  return [...leftovers(image)]
+    .flatMap(([topicId, leftover]) => {
+      if (leftover.state !== 'kept') return []
+      const { manifest, deletedMs } = leftover
+      return [{ name: manifest.name, topicId, partitions: manifest.partitions, deletedMs, untilMs: deletedMs + keptMs }]
+    })
+    .sort((left, right) => right.deletedMs - left.deletedMs)
+}
+
+/** Undefined = it cannot come back. */
+export async function undelete(
+  ports: TopicPorts,
+  { topicId: id }: Pick<DeletedTopic, 'topicId'>,
+  options: RecoveryOptions
+): Promise<RecoveredTopic | undefined> {
+  const topicId = TopicId(id)
+  const kept = leftoverOf(ports.controller.image, topicId)
+  if (kept?.state !== 'kept') return undefined
+  return bringBack(ports, { topicId, manifest: kept.manifest, kept }, { ...options, bucket: ports.prefix.bucket })
+}
