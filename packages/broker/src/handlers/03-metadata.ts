@@ -26,12 +26,14 @@ import { serve } from '../requests/api-registry.ts'
 import { CloseConnection, type RequestContext } from '../requests/request-context.ts'
 import type { UnreachableBrokers } from '../metadata/unreachable-brokers.ts'
 import type { TopicCreator } from '../metadata/topic-creator.ts'
+import type { ClientSoftwareNames } from '../telemetry/client-software.ts'
 
 interface Ports {
   readonly nodeId: BrokerId
   readonly metadata: MetadataSource
   readonly unreachableBrokers: UnreachableBrokers
   readonly recentlyFenced: RecentlyFenced
+  readonly software: ClientSoftwareNames
   readonly startingBrokers: StartingBrokers
   readonly topicCreator: TopicCreator
   readonly settings: () => Pick<BrokerConfigValues, 'auto.create.topics.enable'>
@@ -45,7 +47,8 @@ interface Ports {
  * - A topic that does not exist is created when both the client and auto.create.topics.enable allow it; the response waits a few
  *   seconds for its leaders. __consumer_offsets is created in the same way, other internal topics are not.
  * - Lists the live brokers with their endpoints of the client's listener (KIP-103), and for ten seconds those that were just
- *   fenced: librdkafka loses the partitions of a broker that disappears while their leader changes.
+ *   fenced: librdkafka loses the partitions of a broker that disappears while their leader changes. Java clients from 4.4 on
+ *   get only the live ones.
  * - Names this broker as the controller: every broker forwards to the active one.
  * - Replicas that are fenced or unknown are offline; a partition whose leader is not alive has LEADER_NOT_AVAILABLE.
  * - When the connection to a leader has broken and the controller has not decided whether that broker is alive, the response
@@ -133,7 +136,8 @@ function respond(
 ): MetadataResponseInput {
   const { image } = ports.metadata
   const { listener } = context.connection
-  const brokers = aliveEndpoints(image, listener, (broker) => ports.recentlyFenced.has(broker))
+  const software = ports.software.of(context.connection)
+  const brokers = aliveEndpoints(image, listener, (broker) => ports.recentlyFenced.isListed(broker, software))
   const operations = request.includeTopicAuthorizedOperations ? topicOperations : undefined
   const describe = topicDescriber({
     image,

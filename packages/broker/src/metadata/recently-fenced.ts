@@ -1,5 +1,6 @@
 import type { BrokerId, Clock } from '@gregor/base'
 import type { MetadataSource } from '../ports.ts'
+import type { ClientSoftware } from '../telemetry/client-software.ts'
 
 /** Metadata responses keep listing a fenced broker for this long. */
 const listedMs = 10_000
@@ -24,9 +25,9 @@ export class RecentlyFenced {
     })
   }
 
-  has(broker: BrokerId): boolean {
+  isListed(broker: BrokerId, client: ClientSoftware): boolean {
     const fencedMs = this.#fencedMs.get(broker)
-    return fencedMs !== undefined && this.#clock.monotonicMs() - fencedMs < listedMs
+    return fencedMs !== undefined && this.#clock.monotonicMs() - fencedMs < listedMs && !keepsListedLeaders(client)
   }
 
   #update(broker: BrokerId): void {
@@ -37,4 +38,10 @@ export class RecentlyFenced {
       this.#fencedMs.set(broker, this.#clock.monotonicMs())
     }
   }
+}
+
+/** From 4.4 on, Java's share consumer fetches from a dead leader for as long as that is in the list. */
+function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number)
+  return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))
 }

@@ -1,6 +1,7 @@
 import { BrokerId } from '@gregor/base'
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
+import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
 import { FindCoordinatorApi, type FindCoordinatorResponse } from '@gregor/protocol/messages/find-coordinator'
 import { MetadataApi, type MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { UnreachableBrokers } from '../../src/metadata/unreachable-brokers.ts'
@@ -111,6 +112,17 @@ describe('a broker that was fenced', () => {
     expect(await named(harness)).toEqual([1, 3])
     harness.cluster.addBroker({ id: 2 })
     expect(await named(harness)).toEqual([1, 2, 3])
+  })
+
+  test.each([
+    ['4.3.1', [1, 2, 3]],
+    ['4.4.0', [1, 3]],
+    ['5.0.0', [1, 3]]
+  ])('is not named to a Java client whose share consumer would keep fetching from it: %s', async (version, brokers) => {
+    const harness = cluster()
+    await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })
+    harness.cluster.fence(2, 3)
+    expect(await named(harness)).toEqual(brokers)
   })
 
   test('before this broker heard of it is not', async () => {
