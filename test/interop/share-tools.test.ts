@@ -68,10 +68,9 @@ describe('a share group with a member', () => {
     member = await members.join('workers', ['orders'], { 'client.id': 'java' })
     for (const partition of [1, 0]) {
       await queues.send('orders', ...records(partition))
-      await member.work(
-        (seen) => seen.length > 0,
-        ({ value }) => (value === '0:4' || value === '0:5' ? 'RELEASE' : 'ACCEPT')
-      )
+      const taken = await member.take()
+      await member.acknowledge(...taken.map(({ value }) => (['0:4', '0:5'].includes(value) ? 'RELEASE' : 'ACCEPT')))
+      await member.commitSync()
     }
   })
 

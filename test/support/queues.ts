@@ -29,7 +29,7 @@ export class Queues {
   constructor(bootstrap: string) {
     this.kafka = kafkaClient(bootstrap)
     this.admin = this.kafka.admin()
-    this.#producer = this.kafka.producer({ idempotent: true })
+    this.#producer = this.kafka.producer()
     this.#ports = bootstrap.split(',').map((address) => Number(address.split(':')[1]))
   }
 

@@ -28,13 +28,13 @@ export class ShareMember {
 
   /** One poll, which may bring nothing. */
   poll(): Promise<Delivery[]> {
-    return this.#call('poll')
+    return this.#call('poll', { timeoutMs: 200 })
   }
 
-  /** Polls until there are records. */
+  /** Waits for records in one poll. A row of short ones could leave a fetch under way, which would acquire more. */
   async take(): Promise<Delivery[]> {
-    let records: Delivery[] = []
-    await until('a member gets records', async () => (records = await this.poll()).length > 0, WAIT_MS_MAX)
+    const records = await this.#call<Delivery[]>('poll', { timeoutMs: WAIT_MS_MAX })
+    if (records.length === 0) throw new Error(`a member got no records within ${WAIT_MS_MAX} ms`)
     return records
   }
 

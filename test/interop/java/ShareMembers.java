@@ -51,7 +51,7 @@ public class ShareMembers {
     private Object run(JsonNode call) {
         switch (call.get("method").asText()) {
             case "join" -> join(call.get("config"), call.get("topics"));
-            case "poll" -> { return poll(); }
+            case "poll" -> { return poll(call.get("timeoutMs").asLong()); }
             case "acknowledge" -> acknowledge(call.get("types"));
             case "commitSync" -> { return consumer.commitSync().values().stream().map(error -> outcome(error.orElse(null))).toList(); }
             case "commitAsync" -> consumer.commitAsync();
@@ -72,9 +72,9 @@ public class ShareMembers {
         consumer.subscribe(List.of(json.convertValue(topics, String[].class)));
     }
 
-    private List<Map<String, Object>> poll() {
+    private List<Map<String, Object>> poll(long timeoutMs) {
         polled.clear();
-        consumer.poll(Duration.ofMillis(200)).forEach(polled::add);
+        consumer.poll(Duration.ofMillis(timeoutMs)).forEach(polled::add);
         return polled.stream().map(record -> Map.<String, Object>of("topic", record.topic(), "partition", record.partition(),
             "offset", record.offset(), "value", record.value(), "deliveryCount", record.deliveryCount().orElseThrow(),
             "polledMs", System.currentTimeMillis())).toList();
