@@ -58,6 +58,8 @@ const suites = {
   package: { config: { ...oneByOne, testTimeout: 60_000 } },
   /** A real Prometheus that watches real brokers. */
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install-prometheus.sh']] },
+  /** Tiered storage with a real S3 server: Kafka's clients, which `scripts/install-interop.sh` installs, and chaos. */
+  tier: { config: { testTimeout: 180_000 }, before: [['scripts/install-seaweedfs.sh']] },
   /** Our schemas against Kafka's, which are in the folder that GREGOR_KAFKA_MESSAGES names. */
   schemas: { config: { testMatch: ['<rootDir>/packages/protocol/test/reference/**/*.reference.ts'] } }
 }

@@ -1,5 +1,14 @@
 import { join } from 'node:path'
-import { asError, type Timer } from '@gregor/base'
+import {
+  asError,
+  type Clock,
+  type FileSystem,
+  type Logger,
+  type Metrics,
+  type Random,
+  type Scheduler,
+  type Timer
+} from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import type { ControllerNode } from '@gregor/controller'
 import type { LogManager, PartitionLog } from '@gregor/log'
@@ -15,11 +24,17 @@ import {
   topicRecovery
 } from '@gregor/tier'
 import type { NodeConfig } from '../config/node-config.ts'
-import type { Platform } from './platform.ts'
 
 export interface TierParts {
   readonly config: NodeConfig
-  readonly platform: Platform
+  readonly platform: {
+    readonly clock: Clock
+    readonly scheduler: Scheduler
+    readonly random: Random
+    readonly logger: Logger
+    readonly metrics: Metrics
+    readonly fileSystem: FileSystem
+  }
   readonly image: MetadataImage
   readonly controller: ControllerNode
   readonly logs: LogManager
@@ -70,7 +85,7 @@ export class NodeTier {
         ...platform,
         bucket: this.prefix.bucket,
         cacheFolder: join(logDir, CACHE_FOLDER),
-        deleteRecords: replicas.deleteRecords
+        deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
       },
       config.values
     )

@@ -1,0 +1,129 @@
+// Each source is a mock on loopback: a test that chooses one also gives its address.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from '@jest/globals'
+import { type Credentials, RenewedCredentials } from '../../src/s3/credentials.ts'
+import { answer, bucketAt, mockServer, refusal } from '../support/mock-server.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'gregor-credentials-'))
+const tokenFile = join(folder, 'token')
+writeFileSync(tokenFile, 'from-the-file\n')
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const withoutKeys = { 'gregor.tier.access.key.id': undefined, 'gregor.tier.secret.access.key': undefined }
+const role = { AccessKeyId: 'ROLE', SecretAccessKey: 'hidden', Token: 'session', Expiration: '2999-01-01T00:00:00Z' }
+
+/** The key and the token with which the store is asked, twice. */
+async function signedWith(source: string, environment: Record<string, string>): Promise<unknown[]> {
+  const store = await mockServer(answer(204))
+  const bucket = bucketAt(store, { ...withoutKeys, 'gregor.tier.credentials': source }, environment)
+  await Promise.all([bucket.delete('a'), bucket.delete('b')])
+  const { authorization, 'x-amz-security-token': token } = store.seen[1]!.headers
+  return [/Credential=(\w+)/.exec(authorization!)![1], token]
+}
+
+describe('sources', () => {
+  const keys = { AWS_ACCESS_KEY_ID: 'ENV', AWS_SECRET_ACCESS_KEY: 'hidden', AWS_SESSION_TOKEN: 'session' }
+
+  test('gregor.tier.access.key.id, gregor.tier.secret.access.key: they come before the environment', async () => {
+    const store = await mockServer(answer(204))
+    await bucketAt(store, {}, keys).delete('k')
+    expect(store.seen[0]!.headers.authorization).toContain('Credential=KEY/')
+    expect(JSON.stringify(store.seen)).not.toMatch(/the-secret|session/)
+    expect(await signedWith('keys', keys)).toEqual(['ENV', 'session'])
+  })
+
+  test('gregor.tier.credentials: no service is asked unless it is named', async () => {
+    const service = await mockServer(answer(200, JSON.stringify(role)))
+    const environment = {
+      AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url,
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: service.url,
+      AWS_ENDPOINT_URL_STS: service.url,
+      AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
+      AWS_ROLE_ARN: 'arn'
+    }
+    await expect(signedWith('keys', environment)).rejects.toThrow('set gregor.tier.credentials to web-identity')
+    expect(service.seen).toEqual([])
+  })
+
+  test('gregor.tier.credentials: web-identity trades the token of a file', async () => {
+    const fields = Object.entries(role).map(([name, value]) => [name.replace(/^Token/, 'SessionToken'), value])
+    const xml = `<Credentials>${fields.map(([name, value]) => `<${name}>${value}</${name}>`).join('')}</Credentials>`
+    const sts = await mockServer(answer(503), answer(200, xml), refusal(403, 'AccessDenied'))
+    const environment = { AWS_ENDPOINT_URL_STS: sts.url, AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile, AWS_ROLE_ARN: 'a:b' }
+    expect(await signedWith('web-identity', environment)).toEqual(['ROLE', 'session'])
+    expect(String(sts.seen[1]!.body)).toMatch(
+      /^Action=AssumeRoleWithWebIdentity&.*RoleArn=a%3Ab&.*Token=from-the-file$/
+    )
+    await expect(signedWith('web-identity', environment)).rejects.toThrow('answers 403 AccessDenied. Check the role')
+  })
+
+  test('gregor.tier.credentials: container asks the agent of its environment', async () => {
+    const agent = await mockServer(answer(200, JSON.stringify(role)))
+    const environment = {
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: `${agent.url}/v1/credentials`,
+      AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: tokenFile
+    }
+    expect(await signedWith('container', environment)).toEqual(['ROLE', 'session'])
+    expect(agent.seen).toMatchObject([{ url: '/v1/credentials', headers: { authorization: 'from-the-file' } }])
+  })
+
+  test('gregor.tier.credentials: instance asks the metadata service, with a token', async () => {
+    const service = await mockServer(answer(200, 'pass'), answer(200, 'broker\n'), answer(200, JSON.stringify(role)))
+    expect(await signedWith('instance', { AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url })).toEqual([
+      'ROLE',
+      'session'
+    ])
+    expect(service.seen.map(({ method, url, headers }) => [method, url, headers['x-aws-ec2-metadata-token']])).toEqual([
+      ['PUT', '/latest/api/token', undefined],
+      ['GET', '/latest/meta-data/iam/security-credentials/', 'pass'],
+      ['GET', '/latest/meta-data/iam/security-credentials/broker', 'pass']
+    ])
+  })
+
+  test.each([
+    ['hidden, and no JSON', 'the answer is no JSON'],
+    [JSON.stringify({ ...role, Token: 'hidden\nline' }), 'Token is missing, or has spaces or unusual characters'],
+    [JSON.stringify({ ...role, Expiration: 'soon' }), 'the time at which they expire cannot be read']
+  ])('a strange answer is not repeated in the error: %j', async (text, cause) => {
+    const agent = await mockServer(answer(200, text))
+    await expect(signedWith('container', { AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url })).rejects.toMatchObject({
+      message: `there are no credentials for the bucket (gregor.tier.credentials=container): ${cause}`
+    })
+  })
+})
+
+test('credentials are renewed before they expire, and the old ones serve while that fails', async () => {
+  const MINUTE_MS = 60_000
+  const world = { nowMs: 0, fetches: 0, isDown: false }
+  const fetch = (): Promise<Credentials> => {
+    world.fetches++
+    const fresh = {
+      accessKeyId: `${world.nowMs / MINUTE_MS}`,
+      secretAccessKey: '',
+      expiresMs: world.nowMs + 60 * MINUTE_MS
+    }
+    return world.isDown ? Promise.reject(new Error('down')) : Promise.resolve(fresh)
+  }
+  const credentials = new RenewedCredentials(fetch, () => world.nowMs)
+  const at = async (minute: number): Promise<unknown[]> => {
+    world.nowMs = minute * MINUTE_MS
+    const { accessKeyId } = await credentials.get()
+    await new Promise((resolve) => setImmediate(resolve))
+    return [accessKeyId, world.fetches]
+  }
+  expect([await at(0), await at(54), await at(56), await at(57)]).toEqual([
+    ['0', 1],
+    ['0', 1],
+    ['0', 2],
+    ['56', 2]
+  ])
+  world.isDown = true
+  expect([await at(112), await at(112.1), await at(113)]).toEqual([
+    ['56', 3],
+    ['56', 3],
+    ['56', 4]
+  ])
+  await expect(at(116)).rejects.toThrow('down')
+})

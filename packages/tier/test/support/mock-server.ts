@@ -1,0 +1,71 @@
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { buffer } from 'node:stream/consumers'
+import { afterEach } from '@jest/globals'
+import { defaultBrokerConfig } from '@gregor/config'
+import { openS3Bucket, type S3Bucket, type S3Options } from '../../src/io/s3-bucket.ts'
+import type { S3Settings } from '../../src/s3/address.ts'
+
+export interface Seen extends Pick<IncomingMessage, 'method' | 'url' | 'headers'> {
+  readonly body: Buffer
+  /** That of the client: one for each connection. */
+  readonly port: number | undefined
+}
+
+export type Answer = (response: ServerResponse, request: Seen) => unknown
+
+export const answer =
+  (status: number, body: string | Buffer = '', headers: Record<string, string> = { etag: '"1"' }): Answer =>
+  (response) =>
+    response.writeHead(status, headers).end(body)
+
+export const refusal = (status: number, code: string, more = ''): Answer =>
+  answer(status, `<?xml version="1.0"?><Error><Code>${code}</Code>${more}</Error>`)
+
+const cleanUps: (() => void)[] = []
+afterEach(() => {
+  for (const cleanUp of cleanUps.splice(0)) cleanUp()
+})
+
+export interface MockServer {
+  readonly url: string
+  readonly seen: readonly Seen[]
+  readonly server: Server
+}
+
+/** Listens on loopback until the test ends. It gives the answers in turn, and the last one from then on. */
+export async function mockServer(...answers: Answer[]): Promise<MockServer> {
+  const seen: Seen[] = []
+  const server = createServer((request, response) => {
+    const { method, url, headers, socket } = request
+    const respond = (body: Buffer): unknown => {
+      seen.push({ method, url, headers, body, port: socket.remotePort })
+      return (answers[seen.length - 1] ?? answers.at(-1)!)(response, seen.at(-1)!)
+    }
+    buffer(request).then(respond, () => {})
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  cleanUps.push(() => server.close().closeAllConnections())
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen, server }
+}
+
+export const settingsWith = (settings: Partial<S3Settings>): S3Settings => ({
+  ...defaultBrokerConfig,
+  'gregor.tier.bucket': 'cold',
+  'gregor.tier.access.key.id': 'KEY',
+  'gregor.tier.secret.access.key': 'the-secret',
+  ...settings
+})
+
+/** It makes three attempts without a pause, and does not see the environment of the process. */
+export function bucketAt(
+  { url }: Pick<MockServer, 'url'>,
+  settings: Partial<S3Settings> = {},
+  environment: S3Options['environment'] = {}
+): S3Bucket {
+  const options = { environment, retryPausesMs: [0, 0] }
+  const bucket = openS3Bucket(settingsWith({ 'gregor.tier.endpoint': url, ...settings }), options)
+  cleanUps.push(() => bucket.close())
+  return bucket
+}

@@ -1,0 +1,30 @@
+import { parseBrokerConfig } from '@gregor/config'
+import { openS3Bucket, type S3Bucket } from '@gregor/tier/io/s3-bucket'
+import { type Seaweed, startSeaweed } from '../../scripts/seaweedfs.mjs'
+import { freePorts } from './ports.ts'
+
+/** A real S3 server with one bucket. */
+export interface TestStore extends Seaweed {
+  /** The whole bucket, for a look at it. */
+  readonly bucket: S3Bucket
+}
+
+/** The bucket that settings of a broker name. */
+export const bucketOf = (settings: Readonly<Record<string, string>>): S3Bucket =>
+  openS3Bucket(parseBrokerConfig(new Map(Object.entries(settings))).config.values, { environment: {} })
+
+/** Its settings also make brokers upload and delete at once. */
+export async function startTestStore(): Promise<TestStore> {
+  const seaweed = await startSeaweed(freePorts)
+  const bucket = bucketOf(seaweed.settings)
+  const haste = { 'remote.log.manager.task.interval.ms': '100', 'log.retention.check.interval.ms': '200' }
+  return {
+    ...seaweed,
+    settings: { ...seaweed.settings, ...haste },
+    bucket,
+    dispose: async () => {
+      bucket.close()
+      await seaweed.dispose()
+    }
+  }
+}

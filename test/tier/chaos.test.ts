@@ -1,0 +1,207 @@
+// A bucket that fails in every way, and brokers that die while they use it: nothing acknowledged is lost, and no object stays for ever.
+import { setTimeout as pause } from 'node:timers/promises'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { checkHistory } from '../support/history.ts'
+import { kafkaClient } from '../support/kafka.ts'
+import { type Load, startLoad } from '../support/load.ts'
+import { readAll } from '../support/reader.ts'
+import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { until } from '../support/until.ts'
+import { FaultyProxy, type Passage, pass, refuse, type Treatment } from './faulty-proxy.ts'
+import { TieredTopic } from './tiered-topics.ts'
+
+const TIMEOUT_MS = 1500
+const brokers = [1, 2, 3]
+let store: TestStore
+let proxy: FaultyProxy
+let cluster: TestCluster
+let topic: TieredTopic
+let load: Load
+
+beforeAll(async () => {
+  store = await startTestStore()
+  proxy = new FaultyProxy(store.port)
+  await Promise.all(brokers.map((id) => proxy.listenFor(id)))
+  // The marker is written twice, so its writer is told that it exists.
+  proxy.treat = twice
+  cluster = await startTestCluster({
+    settings: ({ id }) => ({
+      ...store.settings,
+      'gregor.tier.endpoint': proxy.endpointOf(id),
+      'gregor.tier.timeout.ms': String(TIMEOUT_MS)
+    })
+  })
+  const replicas = [...brokers, ...brokers].map((first) => [first, ...brokers.filter((id) => id !== first)])
+  const configs = { 'min.insync.replicas': 2, 'segment.bytes': 8192, 'local.retention.ms': 1 }
+  topic = await new TieredTopic(cluster, store, 'chaos').create(replicas, configs)
+  load = startLoad(kafkaClient(cluster.bootstrap), cluster.layout, topic.name)
+}, 180_000)
+afterAll(async () => {
+  await load?.stop()
+  await cluster?.dispose()
+  proxy?.close()
+  await store?.dispose()
+}, 90_000)
+
+const twice: Treatment = async (passage) => {
+  await passage.forward()
+  await pass(passage)
+}
+const isUpload = ({ method, url }: Passage): boolean => method === 'PUT' && /\/\d{20}-/.test(url)
+const said = (pattern: RegExp): boolean => cluster.output.some(({ line }) => pattern.test(line))
+
+async function goesOn(what: string, measure: () => Promise<number> | number): Promise<void> {
+  const before = await measure()
+  await until(`${what} go on`, async () => (await measure()) > before, 60_000)
+}
+const writesGoOn = (): Promise<void> => goesOn('writes', () => load.acknowledged.size)
+const uploadsGoOn = (): Promise<void> => goesOn('uploads', () => topic.offset('lastTiered'))
+
+async function startAgain(id: number, { replicas } = { replicas: 3 }, of = topic): Promise<void> {
+  await cluster.start(id)
+  await cluster.ready(60_000)
+  const isInSync = async () => (await of.partitions()).every(({ isrNodes }) => isrNodes.length === replicas)
+  await until('all replicas are in sync', isInSync, 60_000)
+}
+
+/** Requests meet these in turn. */
+const hiccups: readonly Treatment[] = [
+  pass,
+  (passage) => pause(100).then(() => pass(passage)),
+  refuse(503, 'SlowDown'),
+  twice,
+  (passage) => passage.forwardHalf(),
+  pass,
+  async (passage) => passage.answerHalf(await passage.forward()),
+  refuse(500, 'InternalError'),
+  // Its answer is lost.
+  async (passage) => void (await passage.forward())
+]
+
+/** Returns how many requests have been treated. */
+function treatInTurn(treatments: readonly Treatment[]): () => number {
+  let count = 0
+  proxy.treat = (passage) => treatments[count++ % treatments.length]!(passage)
+  return () => count
+}
+
+test('segments reach a bucket that is slow, refuses, repeats, and breaks off', async () => {
+  await uploadsGoOn()
+  const afterItsTime: Treatment = (passage) => pause(TIMEOUT_MS + 200).then(() => pass(passage))
+  const treated = treatInTurn([...hiccups, afterItsTime])
+  await until('each fault has struck three times', () => treated() >= 3 * (hiccups.length + 1), 60_000)
+  await uploadsGoOn()
+})
+
+test.each([
+  ['forbidden', refuse(403, 'AccessDenied'), /cannot upload: the bucket cold denies s3:PutObject/],
+  ['full', refuse(403, 'QuotaExceeded'), /cannot upload: the bucket cold is full/]
+])('while the bucket is %s producers go on, and the log names the cause', async (_, treatment, cause) => {
+  proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
+  await until('the log names the cause', () => said(cause), 90_000)
+  await writesGoOn()
+  expect(await topic.offset('localStart')).toBeLessThanOrEqual((await topic.offset('lastTiered')) + 1)
+  const from = cluster.output.length
+  proxy.treat = pass
+  await until(
+    'it works again',
+    () => cluster.output.slice(from).some(({ line }) => line.includes('works again')),
+    60_000
+  )
+})
+
+test('producers go on while the store is dead, and uploads when it is back', async () => {
+  await store.kill()
+  await writesGoOn()
+  await store.start()
+  await uploadsGoOn()
+})
+
+test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unknown>]>([
+  ['before the store has heard of it', (_, kill) => kill()],
+  ['when half of it is sent', (passage, kill) => passage.forwardHalf(kill)],
+  ['when it is stored, before the answer', (passage, kill) => passage.forward().then(kill)],
+  ['just after the answer', (passage, kill) => pass(passage).then(kill)],
+  [
+    'which arrives when the next leader has uploaded',
+    (passage, kill) =>
+      kill()
+        .then(uploadsGoOn)
+        .then(() => passage.forward())
+  ]
+])('a leader is killed during an upload, %s', async (_, strike) => {
+  const victim = await new Promise<number>((resolve, reject) => {
+    proxy.treat = async (passage) => {
+      if (!isUpload(passage)) return pass(passage)
+      proxy.treat = pass
+      await strike(passage, () => killBroker(cluster, passage.broker)).then(() => resolve(passage.broker), reject)
+    }
+  })
+  await startAgain(victim)
+  await uploadsGoOn()
+  expect(await topic.offset('start')).toBe(0)
+})
+
+test('all that was acknowledged is read once and in order, through a bucket that still fails', async () => {
+  await load.stop()
+  await until(
+    'most is only in the bucket',
+    async () => (await topic.offset('localStart')) > 0.8 * (await topic.offset('end'))
+  )
+  treatInTurn([...hiccups, ...Array.from({ length: 30 }, () => pass)])
+  await checkHistory(cluster.layout, topic.name, load)
+  proxy.treat = pass
+})
+
+test('after an unclean election readers get one history, and retention deletes both', async () => {
+  const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
+  const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
+    ...configs,
+    'local.retention.ms': 1
+  })
+  const write = async (name: string, count: number): Promise<string[]> => {
+    const values = Array.from({ length: count }, (_, index) => `${name} ${index}`.padEnd(300))
+    const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })
+    await producer.connect()
+    for (const value of values) await producer.send({ topic: unclean.name, messages: [{ value }] })
+    await producer.disconnect()
+    await until(
+      'all is only in the bucket',
+      async () => (await unclean.offset('localStart')) === (await unclean.offset('end')),
+      60_000
+    )
+    return values
+  }
+  const shared = await write('shared', 10)
+  await killBroker(cluster, 2)
+  await write('of the lost leader', 10)
+  await killBroker(cluster, 1)
+  await cluster.start(2)
+  await until('the stale replica leads', async () => (await unclean.partitions())[0]!.leaderId === 2, 90_000)
+  const after = await write('of the next leader', 15)
+  await startAgain(1, { replicas: 2 }, unclean)
+
+  const read = await readAll(cluster.layout, unclean.name, { partitions: 1 })
+  expect(read.map(({ value }) => value)).toEqual([...shared, ...after])
+  await unclean.set({ 'retention.ms': 1 })
+  await until('its objects are gone', async () => (await unclean.objects()).length === 0, 60_000)
+})
+
+// Each partition has had a new leader since the last late upload. Otherwise its leader would look again after a quarter of an hour.
+test('retention deletes every object, although its leader is killed in the middle', async () => {
+  await killBroker(cluster, 3)
+  await startAgain(3)
+  const victim = new Promise<number>((resolve) => {
+    proxy.treat = async (passage) => {
+      if (passage.method !== 'DELETE') return pass(passage)
+      treatInTurn([...hiccups, ...Array.from({ length: 30 }, () => pass)])
+      await killBroker(cluster, passage.broker)
+      resolve(passage.broker)
+    }
+  })
+  await topic.set({ 'retention.ms': 1 })
+  await startAgain(await victim)
+  await until('all objects are gone', async () => (await topic.objects()).length === 0, 90_000)
+  expect(await topic.offset('start')).toBe(await topic.offset('end'))
+})
