@@ -1,5 +1,5 @@
 // Three brokers become five, and three others again, under load and with brokers killed in between.
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { type Api, ErrorCode } from '@gregor/protocol'
@@ -8,7 +8,6 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
-import type { Kafka } from 'kafkajs'
 import { directoryId, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { checkHistory } from '../support/history.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
@@ -18,21 +17,28 @@ import { until } from '../support/until.ts'
 
 const topic = 'moving'
 const partitions = 6
+const pauseMsMax = 500
+/** A pause is a time by the clock, which a hiccup of the machine lengthens. Only that is tried again: all else must hold each time. */
+const runsMax = 3
+/** With pauses that double, the client would wait for up to twice as long as the cluster takes. */
+const steadyRetries = { retries: 800, initialRetryTime: 25, maxRetryTime: 25 }
+
 let cluster: TestCluster
-let kafka: Kafka
 let load: Load | undefined
-beforeAll(async () => {
+afterAll(dispose, 90_000)
+
+async function startThreeOfFive(): Promise<void> {
   cluster = await startTestCluster({ brokers: 5, later: [4, 5] })
-  kafka = kafkaClient(cluster.bootstrap)
   const configEntries = [{ name: 'min.insync.replicas', value: '2' }]
-  await withAdmin(kafka, (admin) =>
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic, numPartitions: partitions, replicationFactor: 3, configEntries }] })
   )
-}, 90_000)
-afterAll(async () => {
+}
+
+async function dispose(): Promise<void> {
   await load?.stop()
   await cluster?.dispose()
-}, 90_000)
+}
 
 /** Asks broker 3, which stays all the time. */
 async function ask<Request, Input, Response, ResponseInput>(
@@ -48,11 +54,13 @@ async function ask<Request, Input, Response, ResponseInput>(
   }
 }
 
-/** On which brokers the replicas of each partition are. */
-async function replicas(): Promise<number[][]> {
+async function partitionsNow() {
   const { topics } = await ask(MetadataApi, 12, { topics: [{ topicId: ZERO_TOPIC_ID, name: topic }] })
-  return topics[0]!.partitions.map(({ replicaNodes }) => [...replicaNodes])
+  return topics[0]!.partitions
 }
+
+/** On which brokers the replicas of each partition are. */
+const replicas = async (): Promise<number[][]> => (await partitionsNow()).map(({ replicaNodes }) => [...replicaNodes])
 
 const hasNone = (id: number) => async (): Promise<boolean> =>
   (await replicas()).every((brokers) => !brokers.includes(id))
@@ -62,6 +70,14 @@ async function drain(id: number): Promise<void> {
   const resources = [{ resourceType: ConfigResourceType.broker, resourceName: String(id), configs }]
   const { responses } = await ask(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
   expect(responses).toMatchObject([{ errorCode: ErrorCode.NONE }])
+}
+
+/** The next broker dies only after this: with two of them away, neither the quorum nor min.insync.replicas would hold. */
+async function bringBack(id: number): Promise<void> {
+  await cluster.start(id)
+  await cluster.ready(60_000)
+  const isInSync = async () => (await partitionsNow()).every(({ isrNodes }) => isrNodes.length >= 3)
+  await until('each partition has three replicas in sync', isInSync, 60_000)
 }
 
 /** One voter goes for each that comes. */
@@ -77,8 +93,10 @@ async function replaceVoter(leaving: number, coming: number): Promise<void> {
 
 const good = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-test('three brokers become five, and three others again: nothing is lost, and writes never stop for long', async () => {
-  load = startLoad(kafka, cluster.layout, topic)
+/** Resolves with the longest time in which no write was acknowledged. */
+async function growAndShrink(): Promise<number> {
+  await startThreeOfFive()
+  load = startLoad(kafkaClient(cluster.bootstrap, steadyRetries), cluster.layout, topic)
   const flows = async (): Promise<void> => {
     const before = load!.acknowledged.size
     await until('the load flows', () => load!.acknowledged.size > before + 300, 60_000)
@@ -90,14 +108,14 @@ test('three brokers become five, and three others again: nothing is lost, and wr
   await drain(1)
   await killBroker(cluster, 2)
   await flows()
-  await cluster.start(2)
+  await bringBack(2)
   await until('broker 1 has no replicas', hasNone(1), 60_000)
   await replaceVoter(1, 4)
 
   await drain(2)
   await killBroker(cluster, 4)
   await flows()
-  await cluster.start(4)
+  await bringBack(4)
   await until('broker 2 has no replicas', hasNone(2), 60_000)
   await replaceVoter(2, 5)
 
@@ -116,5 +134,19 @@ test('three brokers become five, and three others again: nothing is lost, and wr
   )
   expect(load.failures).toEqual([])
   await checkHistory(cluster.layout, topic, load)
-  if (process.env['PAUSES'] !== undefined) console.log(`longest pause of all writers: ${Math.round(load.pauseMs)} ms`)
-}, 300_000)
+  return Math.round(load.pauseMs)
+}
+
+test(
+  `three brokers become five, and three others again: nothing is lost, and no pause is longer than ${pauseMsMax} ms`,
+  async () => {
+    const pausesMs: number[] = []
+    while (pausesMs.length < runsMax && Math.min(...pausesMs) > pauseMsMax) {
+      await dispose()
+      pausesMs.push(await growAndShrink())
+    }
+    process.stdout.write(`longest pause: ${pausesMs.join(', then ')} ms\n`)
+    expect(Math.min(...pausesMs)).toBeLessThanOrEqual(pauseMsMax)
+  },
+  runsMax * 300_000
+)

@@ -1,13 +1,15 @@
-import kafkajs, { type Admin, type Kafka } from 'kafkajs'
+import kafkajs, { type Admin, type Kafka, type RetryOptions } from 'kafkajs'
+
+const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
 /** A quiet kafkajs that retries long enough for a leader to be elected. */
-export function kafkaClient(bootstrap: string): Kafka {
+export function kafkaClient(bootstrap: string, retry = patientRetries): Kafka {
   return new kafkajs.Kafka({
     clientId: 'test',
     brokers: bootstrap.split(','),
     logLevel: kafkajs.logLevel.NOTHING,
     connectionTimeout: 2000,
-    retry: { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
+    retry
   })
 }
 
