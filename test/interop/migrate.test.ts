@@ -116,6 +116,9 @@ beforeAll(async () => {
     'auto.create.topics.enable': 'false',
     'offsets.topic.num.partitions': '2',
     'transaction.state.log.num.partitions': '2',
+    'share.coordinator.state.topic.num.partitions': '2',
+    'group.share.min.heartbeat.interval.ms': '300',
+    'group.share.heartbeat.interval.ms': '300',
     'group.initial.rebalance.delay.ms': '0',
     'log.cleaner.backoff.ms': '200',
     'log.cleaner.dedupe.buffer.size': '2000000',
@@ -155,6 +158,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(await Promise.all([librdkafka('first'), withKafkajs('first')])).toEqual([{ first: 150 }, ['first']])
     members = await java('consume')
     expect(members.map((line) => line.split(' ')[2])).toEqual(['1500', '1500'])
+    expect(await java('work 1500')).toEqual(['gzip', 'lz4', 'none', 'snappy', 'zstd'])
   })
 
   step('a Kafka that runs is refused, and so is a copy of its folders', async () => {
@@ -200,6 +204,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     await java('produce in-gregor')
     expect(await java('consume')).toEqual(members.map((line) => line.replace(/ 1500$/, ' 60')))
     expect(await Promise.all([librdkafka('second'), withKafkajs('second')])).toEqual([{ second: 150 }, ['second']])
+    expect(await java('work 60')).toEqual(['in-gregor', 'without-3'])
     await java('commit')
     const isComplete = (lines: string[]) => (values(lines, 'read_committed payments').length === 15 ? lines : undefined)
     const lines = await until('the markers are written', async () => isComplete(await java('dump')), patienceMs)

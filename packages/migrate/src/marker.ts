@@ -24,6 +24,8 @@ export interface Origin {
   readonly kafkaMetadataDir: string
   /** Name and size of the last file of Kafka's metadata log, which change as soon as Kafka runs again. */
   readonly kafkaLogEnd: string
+  /** How many folders were built. */
+  readonly folders: number
   /** Of a broker: its last run. */
   readonly run?: { readonly incarnationId: string; readonly wasKilled: boolean } | undefined
   /** Of a controller: where its metadata log ended. */

@@ -1,5 +1,5 @@
 import {
-  appendFile,
+  appendFile, link,
   mkdir,
   mkdtemp,
   readdir,
@@ -141,8 +141,10 @@ describe('folders', () => {
     expect(settings()).toEqual({})
     const { plan } = await host.migrate({ logDirs })
     expect(plan.folders.map(({ replicas }) => replicas)).toEqual([0, 0, 1])
-    // Not even then does Gregor write to Kafka's.
+    // Without one of them Gregor does not start, and does not turn to Kafka's.
     await rm(host.path('b-gregor'), { recursive: true })
+    const moved = { logDirs: logDirs.map((dir) => `${dir}-gregor`), metadataDir: `${metadataDir}-gregor` }
+    await expect(openTakenOver(moved, silentLogger)).rejects.toThrow('has built 3 folders, but only')
     expect(settings()).toEqual({
       'log.dirs': `${host.path('a-gregor')},${host.path('b-gregor')}`,
       'cordoned.log.dirs': host.path('a-gregor'),
@@ -263,6 +265,12 @@ describe('nothing is changed, and a sentence says why, with', () => {
     await withLog()
     await spoil()
     expect(await host.refusal()).toContain(reason)
+  })
+
+  test('a copy by hard links from while Kafka ran', async () => {
+    await withLog({}, { ended: 'killed' })
+    await link(metadataLog(), host.path('original'))
+    expect(await host.refusal()).toContain('a copy that was made while Kafka ran')
   })
 
   test('a replica in two log dirs', async () => {

@@ -1,10 +1,13 @@
 import { resolve } from 'node:path'
+import { noMetrics, silentLogger } from '@gregor/base'
 import { CommandError } from '@gregor/cli/faults'
 import { run } from '@gregor/cli/io/run'
 import type { Report } from '@gregor/cli/report'
 import { migrate, MigrationRefused, outcomeText, type Plan, planText } from '@gregor/migrate'
+import { StoreError } from '@gregor/tls'
 import type { NodeConfig } from './config/node-config.ts'
 import { nodeRandom } from './io/node-ports.ts'
+import { openTls } from './io/open-tls.ts'
 import { readKafkaConfig } from './io/read-config.ts'
 
 export interface MigrateOptions {
@@ -20,12 +23,15 @@ export function runMigrate(options: MigrateOptions): Promise<number> {
     const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
     return takeOver(config!, options).catch((error: unknown) => {
       if (error instanceof MigrationRefused) refuse(error.reasons)
+      if (error instanceof StoreError) refuse([`${options.from}: ${error.message}`])
       throw error
     })
   })
 }
 
 async function takeOver(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
+  // Gregor must be able to start with the key stores that Kafka has used.
+  await openTls({ config, logger: silentLogger, metrics: noMetrics })
   let plan: Plan | undefined
   const outcome = await migrate(config, {
     isDryRun: dryRun === true,

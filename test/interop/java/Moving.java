@@ -35,6 +35,7 @@ public class Moving {
                 case "fill" -> fill();
                 case "produce" -> produce(idempotent, "orders", words[1], 30);
                 case "consume" -> consume();
+                case "work" -> work(Integer.parseInt(words[1]));
                 case "commit" -> commit();
                 case "leave" -> leave();
                 case "dump" -> dump();
@@ -133,6 +134,7 @@ public class Moving {
         admin.alterClientQuotas(List.of(new ClientQuotaAlteration(new ClientQuotaEntity(Map.of("user", "alice")), List.of(limit)))).all().get();
         admin.incrementalAlterConfigs(Map.of(
             new ConfigResource(ConfigResource.Type.BROKER, ""), set("log.retention.ms", "999999999"),
+            new ConfigResource(ConfigResource.Type.GROUP, "workers"), set("share.auto.offset.reset", "earliest"),
             new ConfigResource(ConfigResource.Type.GROUP, "modern"), set("consumer.session.timeout.ms", "60000"))).all().get();
     }
 
@@ -149,6 +151,21 @@ public class Moving {
             member.commitSync();
             System.out.println(group + " " + member.groupMetadata().memberId() + " " + count);
         });
+    }
+
+    /** A member of a share group takes at least so many records, and says who has written them. */
+    private static void work(int count) {
+        var writers = new TreeSet<String>();
+        try (var worker = new KafkaShareConsumer<>(settings("group.id", "workers"), new StringDeserializer(), new StringDeserializer())) {
+            worker.subscribe(List.of("orders"));
+            for (int left = count; left > 0; worker.commitSync()) {
+                for (var record : worker.poll(Duration.ofMillis(100))) {
+                    writers.add(new String(record.headers().lastHeader("by").value()));
+                    left--;
+                }
+            }
+        }
+        writers.forEach(System.out::println);
     }
 
     private static boolean isAt(KafkaConsumer<String, String> consumer, Map<TopicPartition, Long> ends) {

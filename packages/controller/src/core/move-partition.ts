@@ -10,7 +10,7 @@ import {
 import { requestRecordsMax } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
-import { topicRules, type TopicRules } from './topic-rules.ts'
+import { allowsUnclean, topicRules, type TopicRules } from './topic-rules.ts'
 
 /** The level of gregor.version from which on all nodes can end a move. */
 export const movesLevel = 2
@@ -42,7 +42,7 @@ export function movePartition(state: ControllerState, move: Move): readonly Meta
   const record = changePartition(
     partition,
     { replicas, isr, newEpoch, newVersion },
-    { canLead: mayLead, minIsr: Math.min(rules.minIsr, required), unclean: rules.unclean }
+    { canLead: mayLead, minIsr: Math.min(rules.minIsr, required), unclean: allowsUnclean(partition, rules) }
   )
   if (record === undefined) return []
   return newVersion ? [record, { type: 'reassignment', topicId, partition: index, reassignment: next }] : [record]

@@ -109,7 +109,7 @@ function elect(
   if (eligible !== undefined) return leadAlone(eligible, now, rules)
   const lastKnown = elr.length === 0 ? first(lastKnownElr) : undefined
   if (lastKnown !== undefined) return leadAlone(lastKnown, now, rules)
-  const anyone = rules.unclean ? first(replicas) : undefined
+  const anyone = rules.unclean ? (first(lastKnownElr) ?? first(replicas)) : undefined
   if (anyone !== undefined) return { isr: [anyone], elr: [], lastKnownElr: [], leader: anyone }
   return { ...now, leader: NO_BROKER }
 }

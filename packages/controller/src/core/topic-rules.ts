@@ -66,12 +66,13 @@ export function partitionRules(
   topic: TopicRules,
   canLead: (broker: BrokerId) => boolean
 ): PartitionRules {
-  // The order in which brokers come over from Apache Kafka must not decide which records are kept.
-  const unclean = topic.unclean && !awaitsFirstLeader(partition)
-  return { canLead, minIsr: minIsrOf(image, partition, topic), unclean }
+  return { canLead, minIsr: minIsrOf(image, partition, topic), unclean: allowsUnclean(partition, topic) }
 }
 
-/** Only a partition that was imported from Kafka has both lists, until it gets a leader (`from-kafka.ts`). */
-function awaitsFirstLeader({ elr, lastKnownElr }: PartitionImage): boolean {
-  return elr.length > 0 && lastKnownElr.length > 0
+/**
+ * The order in which brokers come over from Apache Kafka must not decide which records are kept. Only a partition from there has
+ * both lists, until it gets its first leader (`from-kafka.ts`).
+ */
+export function allowsUnclean({ elr, lastKnownElr }: PartitionImage, { unclean }: TopicRules): boolean {
+  return unclean && (elr.length === 0 || lastKnownElr.length === 0)
 }

@@ -1,6 +1,7 @@
 import { BrokerEpoch, BrokerId, LeaderEpoch, NO_BROKER, PartitionEpoch, PartitionIndex, TopicId } from '@gregor/base'
 import { kafkaIncarnationId, type MetadataRecord } from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
+import { electLeaders } from '../../src/core/admin/elect-leaders.ts'
 import type { QuorumState } from '../../src/core/quorum/bootstrap.ts'
 import { chooseKafkaMetadata } from '../../src/core/quorum/kafka-metadata.ts'
 import { CoreHarness } from '../support/core-harness.ts'
@@ -72,6 +73,17 @@ describe('the first leader of a partition from Apache Kafka, in whatever order b
     }
     expect([...elected].toSorted((left, right) => left - right)).toEqual(leaders)
   })
+})
+
+test('an operator who gives up the last leader of a partition from Apache Kafka gets a complete replica', () => {
+  const harness = takenOver([2, 3])
+  for (const id of [1, 3]) {
+    harness.register(id, { kafkaRun: runOf(id) })
+    harness.beat(id)
+  }
+  expect(harness.partition('t').leader).toBe(NO_BROKER)
+  harness.ask(electLeaders({ electionType: 1, topicPartitions: [{ topic: 't', partitions: [0] }], timeoutMs: 1000 }))
+  expect(harness.state('t')).toBe('leader 3 epoch 7 isr 3')
 })
 
 describe('a broker of a cluster from Apache Kafka', () => {

@@ -1,7 +1,7 @@
 import { constants, existsSync } from 'node:fs'
 import { copyFile, link, mkdir, readdir, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Offset, type Random, randomUuid } from '@gregor/base'
+import { asError, Offset, type Random, randomUuid } from '@gregor/base'
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
@@ -82,19 +82,10 @@ function writeMarker(kafkaFolder: string, marker: Marker): Promise<void> {
   )
 }
 
-async function fillFolder(
-  { path, logs }: DirPlan,
-  { nodeId, clusterId, origin, random }: Build
-): Promise<BorrowedSegment[]> {
+async function fillFolder(dir: DirPlan, { nodeId, clusterId, origin, random }: Build): Promise<BorrowedSegment[]> {
+  const { path, logs } = dir
   const target = gregorFolderOf(path)
-  const borrowed: BorrowedSegment[] = []
-  const failures: unknown[] = []
-  // Nothing may still be written when a failure is cleaned up.
-  await forEachBounded(logs, LOGS_AT_ONCE, async (plan) => {
-    if (failures.length === 0)
-      borrowed.push(...(await fillLog(path, plan).catch((error: unknown) => (failures.push(error), []))))
-  })
-  if (failures.length > 0) throw failures[0]
+  const borrowed = await fillLogs(dir)
   const checkpoint = (offsetOf: (log: FoundLog) => number | undefined): string => {
     const known = logs.filter(({ log }) => offsetOf(log) !== undefined)
     return formatOffsetCheckpoint(new Map(known.map(({ log }) => [log.name, Offset(offsetOf(log)!)])))
@@ -109,6 +100,21 @@ async function fillFolder(
     'meta.properties': `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`
   }
   for (const [name, text] of Object.entries(files)) await nodeFileSystem.replaceFile(join(target, name), text)
+  return borrowed
+}
+
+/** Rejects only when nothing is being written any more, so that all of it can be removed. */
+async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
+  const borrowed: BorrowedSegment[] = []
+  let failure: Error | undefined
+  await forEachBounded(logs, LOGS_AT_ONCE, async (plan) => {
+    try {
+      if (failure === undefined) borrowed.push(...(await fillLog(path, plan)))
+    } catch (error) {
+      failure ??= asError(error)
+    }
+  })
+  if (failure !== undefined) throw failure
   return borrowed
 }
 

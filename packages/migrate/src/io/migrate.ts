@@ -69,7 +69,7 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
 
 function originOf(
   { metadataDir, roles, values }: KafkaNode,
-  { image, run, position }: FoundNode,
+  { image, run, position, dirs }: FoundNode,
   logEnd: string
 ): Origin {
   const listener = values['controller.listener.names'][0]?.toUpperCase()
@@ -79,6 +79,7 @@ function originOf(
   return {
     kafkaMetadataDir: metadataDir,
     kafkaLogEnd: logEnd,
+    folders: dirs.length,
     run,
     position: roles.controller ? position : undefined,
     voters: voters.map(addressText)

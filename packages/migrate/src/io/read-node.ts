@@ -82,25 +82,27 @@ async function clusterOf(folder: string, { nodeId }: KafkaNode): Promise<string>
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
 }
 
-/** Clocks of hosts differ a little, and a running cluster writes metadata twice a second. */
-const youngerThanRecordsMs = 1_000
+/** Clocks of hosts differ a little, and a slow copy of a file ends with records that were written after it began. */
+const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
  * A Kafka that was killed has left all that it acknowledged. A copy that was made while it ran lacks what came afterwards, and the
- * files look the same. But those of a copy were created after their last record.
+ * files look the same. But those of a copy were created after their last record, or are links.
  */
-async function checkKilled(
-  { metadataDir }: KafkaNode,
-  { lastWrite }: KafkaMetadata,
-  findings: Findings
-): Promise<void> {
-  const bornMs = lastWrite === undefined ? 0 : (await stat(lastWrite.path)).birthtimeMs
-  if (bornMs === 0 || bornMs > lastWrite!.timestampMs - youngerThanRecordsMs) {
+async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
+  if (lastWrite === undefined) return false
+  const { birthtimeMs, size, nlink } = await stat(lastWrite.path)
+  return nlink === 1 && birthtimeMs > 0 && birthtimeMs < lastWrite.timestampMs - marginMs(size)
+}
+
+async function checkKilled({ metadataDir, roles }: KafkaNode, metadata: KafkaMetadata, findings: Findings): Promise<void> {
+  if (!(await isOriginal(metadata))) {
     refuse(
       `Kafka has not shut down on ${metadataDir}: the folder seems to be a copy that was made while Kafka ran, and may lack records that were acknowledged. ` +
         'Stop Kafka in order, and take over the folders that it has left'
     )
   }
+  if (!roles.broker) return
   findings.note(
     'Kafka was killed on this node. The first start checks the ends of its logs, and replicas that were shut down in order are preferred as leaders'
   )

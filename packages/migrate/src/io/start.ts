@@ -70,15 +70,25 @@ export async function openTakenOver(
   logger: Logger
 ): Promise<TakenOverNode | undefined> {
   const marker = readMarker(metadataDir)
-  if (marker?.origin !== undefined) checkKafkaRested(metadataDir, marker.origin, logger)
-  else if (marker !== undefined)
-    throw new Error(`\`gregor migrate\` was interrupted while it built ${metadataDir}: run it again`)
   for (const dir of logDirs) {
     for (const segment of readMarker(dir)?.borrowed ?? []) await dropWhatKafkaAdded(dir, segment)
   }
-  if (marker?.origin === undefined) return undefined
-  const { run, position } = marker.origin
+  if (marker === undefined) return undefined
+  const { origin } = marker
+  if (origin === undefined) throw new Error(`\`gregor migrate\` was interrupted while it built ${metadataDir}: run it again`)
+  checkKafkaRested(metadataDir, origin, logger)
+  if (!hasRun(metadataDir)) checkAllThere({ logDirs, metadataDir }, origin)
+  const { run, position } = origin
   return { run, metadata: position && { ...position, read: () => readFile(join(metadataDir, RECORDS_FILE)) } }
+}
+
+/** Before its first start a broker does not know which log dirs it had. It would lead the partitions of a lost one, empty. */
+function checkAllThere({ logDirs, metadataDir }: Folders, origin: Origin): void {
+  const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
+  if (there.length >= origin.folders) return
+  throw new Error(
+    `\`gregor migrate\` has built ${origin.folders} folders, but only ${there.join(', ')} can be found. Correct log.dirs, mount all disks, or run it again`
+  )
 }
 
 function checkKafkaRested(metadataDir: string, origin: Origin, logger: Logger): void {

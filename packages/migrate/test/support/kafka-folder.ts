@@ -29,7 +29,7 @@ export interface FolderSpec {
   readonly quorumEpoch?: number
   readonly logs?: Readonly<Record<string, LogSpec>>
   /** Default: shut down in the broker epoch that `broker` registers. */
-  readonly ended?: 'killed' | 'copied' | { readonly brokerEpoch: number }
+  readonly ended?: 'killed' | { readonly brokerEpoch: number }
 }
 
 export function batchOf(
@@ -76,7 +76,7 @@ async function writeMetadata(
     await writeFile(join(folder, offsetFileName(start, '-0000000001.checkpoint')), batches)
   }
   // A Kafka that was killed has written to the file for a while.
-  const timestamp = Date.now() + (ended === 'killed' ? 600_000 : -1)
+  const timestamp = Date.now() + (ended === 'killed' ? 600_000 : 0)
   const batches = metadata!.map((value, index) =>
     batchOf(start + index, value, { leaderEpoch: quorumEpoch, timestamp })
   )

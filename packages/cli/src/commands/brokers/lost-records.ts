@@ -44,7 +44,7 @@ export async function lostRecords(cluster: Cluster, id: number): Promise<LostRec
           partition,
           replicas,
           incomplete: replicas.filter((broker) => running.has(broker)),
-          complete: replicas.filter((broker) => broker !== id && complete.has(broker))
+          complete: replicas.filter((broker) => broker !== id && complete.has(broker) && !running.has(broker))
         }
       })
   )

@@ -100,8 +100,8 @@ function elect(state: ControllerState, partition: PartitionImage, election: Elec
     return refusal(ErrorCode.POLICY_VIOLATION, `One request elects at most ${requestRecordsMax} leaders`)
   }
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
-  const topic = { ...rules(partition.topic), ...(unclean ? { unclean } : {}) }
-  const record = changePartition(partition, { preferred: true }, partitionRules(state.image, partition, topic, mayLead))
+  const usual = partitionRules(state.image, partition, rules(partition.topic), mayLead)
+  const record = changePartition(partition, { preferred: true }, unclean ? { ...usual, unclean } : usual)
   const leader = record?.leader ?? partition.leader
   const elected = unclean ? mayLead(leader) : leader === partition.replicas[0]
   if (elected && record !== undefined) return record
