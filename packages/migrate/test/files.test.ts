@@ -1,5 +1,6 @@
 import {
-  appendFile, link,
+  appendFile,
+  link,
   mkdir,
   mkdtemp,
   readdir,
@@ -48,10 +49,18 @@ describe('the files of a log', () => {
     const before = await folderChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
     expect(await host.files('t-0')).toEqual([
-      ...['0', '2'].flatMap((base) => [`${base}.index linked`, `${base}.log linked`, `${base}.timeindex linked`]),
-      ...['4.index', '4.log', '4.timeindex', 'leader-epoch-checkpoint', 'partition.metadata'].map(
-        (name) => `${name} own`
-      )
+      ...['0.index', '0.log', '0.timeindex', '2.index', '2.log', '2.snapshot', '2.timeindex'].map(
+        (name) => `${name} linked`
+      ),
+      ...[
+        '4.index',
+        '4.log',
+        '4.snapshot',
+        '4.timeindex',
+        '6.snapshot',
+        'leader-epoch-checkpoint',
+        'partition.metadata'
+      ].map((name) => `${name} own`)
     ])
     expect([
       await checkpoint('log-start-offset-checkpoint'),
@@ -78,7 +87,7 @@ describe('the files of a log', () => {
 
   test('have no producer snapshot that Gregor would take for the end of the log', async () => {
     await withLog()
-    for (const offset of [2, 4, 5, 6, 7]) await writeFile(inLog(offset, '.snapshot'), 'producers')
+    for (const offset of [5, 7]) await writeFile(inLog(offset, '.snapshot'), 'producers')
     await host.migrate()
     expect(await host.files('t-0', '.snapshot')).toEqual(['2.snapshot linked', '4.snapshot own', '6.snapshot own'])
   })
@@ -91,7 +100,7 @@ describe('the files of a log', () => {
     expect((await host.migrate()).notes).toContain(
       'left behind: t-0.0123abcd-delete, t-0.0123abcd-future, t-0.0123abcd-stray'
     )
-    expect(await host.files('t-0')).toHaveLength(11)
+    expect(await host.files('t-0')).toHaveLength(14)
     expect((await readdir(host.path('data-gregor'))).filter((name) => name.startsWith('t-'))).toEqual(['t-0'])
   })
 })
@@ -169,7 +178,7 @@ describe('folders', () => {
     await withLog()
     expect(await host.migrate({ isDryRun: true })).toMatchObject({
       outcome: 'checked',
-      plan: { folders: [{ linked: { files: 6 } }] }
+      plan: { folders: [{ linked: { files: 7 } }] }
     })
     expect(await readdir(host.folder)).toEqual(['data'])
   })

@@ -9,6 +9,7 @@ import type { NodeConfig } from './config/node-config.ts'
 import { nodeRandom } from './io/node-ports.ts'
 import { openTls } from './io/open-tls.ts'
 import { readKafkaConfig } from './io/read-config.ts'
+import { sizeThreadPool } from './io/thread-pool.ts'
 
 export interface MigrateOptions {
   /** Kafka's `server.properties`. */
@@ -21,6 +22,7 @@ export interface MigrateOptions {
 export function runMigrate(options: MigrateOptions): Promise<number> {
   return run(options, async () => {
     const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
+    sizeThreadPool(config!.logDirs.length)
     return takeOver(config!, options).catch((error: unknown) => {
       if (error instanceof MigrationRefused) refuse(error.reasons)
       if (error instanceof StoreError) refuse([`${options.from}: ${error.message}`])

@@ -115,6 +115,12 @@ async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
     }
   })
   if (failure !== undefined) throw failure
+  // A sync between the writes would cost a commit of the file system for each file.
+  const written = logs.flatMap(({ log, files }) => {
+    const folder = join(gregorFolderOf(path), log.name)
+    return [...files.filter(({ how }) => how === 'copy').map(({ name }) => join(folder, name)), folder]
+  })
+  await forEachBounded(written, LOGS_AT_ONCE, syncPath)
   return borrowed
 }
 
@@ -123,7 +129,6 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   await mkdir(to)
   for (const { name, how } of files) await (how === 'link' ? link : copy)(join(from, name), join(to, name))
   if (borrowed !== undefined) await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })
-  await syncPath(to)
   if (borrowed === undefined) return []
   const { ino } = await stat(join(to, borrowed.name), { bigint: true })
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
@@ -132,9 +137,9 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
 /** The file system shares the blocks if it can. Retention goes by the time of a file whose records have none. */
 async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
+  if (!to.endsWith(LOG_SUFFIX)) return
   const { atime, mtime } = await stat(from)
   await utimes(to, atime, mtime)
-  await syncPath(to)
 }
 
 /** The marker goes last: without it, the rest would be somebody else's files. */

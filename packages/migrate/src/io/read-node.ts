@@ -95,7 +95,11 @@ async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   return nlink === 1 && birthtimeMs > 0 && birthtimeMs < lastWrite.timestampMs - marginMs(size)
 }
 
-async function checkKilled({ metadataDir, roles }: KafkaNode, metadata: KafkaMetadata, findings: Findings): Promise<void> {
+async function checkKilled(
+  { metadataDir, roles }: KafkaNode,
+  metadata: KafkaMetadata,
+  findings: Findings
+): Promise<void> {
   if (!(await isOriginal(metadata))) {
     refuse(
       `Kafka has not shut down on ${metadataDir}: the folder seems to be a copy that was made while Kafka ran, and may lack records that were acknowledged. ` +

@@ -75,7 +75,8 @@ export async function openTakenOver(
   }
   if (marker === undefined) return undefined
   const { origin } = marker
-  if (origin === undefined) throw new Error(`\`gregor migrate\` was interrupted while it built ${metadataDir}: run it again`)
+  if (origin === undefined)
+    throw new Error(`\`gregor migrate\` was interrupted while it built ${metadataDir}: run it again`)
   checkKafkaRested(metadataDir, origin, logger)
   if (!hasRun(metadataDir)) checkAllThere({ logDirs, metadataDir }, origin)
   const { run, position } = origin

@@ -40,6 +40,9 @@ export function batchOf(
   return buildRecordBatch({ baseOffset, leaderEpoch, records: [{ key: null, value: Buffer.from(value), timestamp }] })
 }
 
+/** A producer snapshot: version, checksum, and an empty list. */
+const noProducers = Buffer.from('000148674bc700000000', 'hex')
+
 const control = (baseOffset: number, type: number, value: Buffer): Buffer =>
   buildRecordBatch({ baseOffset, control: true, records: [{ key: Buffer.from([0, 0, 0, type]), value, timestamp: 0 }] })
 
@@ -108,5 +111,6 @@ async function writeLog(
     await writeFile(path('.index'), position === 0 ? '' : index)
     await writeFile(path('.timeindex'), values.length === 0 ? '' : timeIndex)
     base += values.length
+    await writeFile(path('.snapshot'), noProducers)
   }
 }
