@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { BATCH_HEADER_BYTES, buildRecordBatch, CompressionCodec, prepareZstd } from '@gregor/protocol'
 import { type Job, Leader } from './support/leader.ts'
 
@@ -179,6 +179,17 @@ describe('deliver-at and expires-at', () => {
     expect(await worker.take()).toBe('')
     expect(leader.report().startOffset).toBe(3)
     expect(leader.metric('gregor_share_given_up_records_total workers jobs expired')).toBe(3)
+  })
+
+  test('a record that expires before it is due is not delivered when the clock is set back', async () => {
+    const leader = new Leader()
+    leader.produce([{ headers: { ...later(leader, 9000).headers, ...later(leader, 1000, 'expires-at').headers } }])
+    const worker = leader.worker()
+    expect(await worker.take()).toBe('')
+    await leader.pass(1000)
+    jest.spyOn(leader.time, 'wallMs').mockReturnValue(leader.time.nowMs - 500)
+    expect(await worker.take()).toBe('')
+    expect(leader.report().startOffset).toBe(1)
   })
 
   test('100,000 scheduled records at the front hold up nothing, and all come at their time', async () => {

@@ -69,7 +69,8 @@ function admitRecords(
 function admitRecord({ position, window }: ShareState, traits: RecordTraits, now: Now): void {
   const { offset, key, deliverWallMs = 0, expiresWallMs } = traits
   const range = new RecordRange(offset, offset, position.deliveryCount)
-  range.expiresWallMs = expiresWallMs
+  // One that expires before it is due must stay expired when the clock is set back.
+  range.expiresWallMs = deliverWallMs > (expiresWallMs ?? Infinity) ? 0 : expiresWallMs
   position.advance(offset + 1)
   if (key !== undefined) window.keys.add(range, key)
   const dueWallMs = Math.min(deliverWallMs, expiresWallMs ?? Infinity)
