@@ -16,6 +16,7 @@ import { raftReplicationMutants } from './raft-replication.ts'
 import { replicationFollowerMutants } from './replication-follower.ts'
 import { replicationLeaderMutants } from './replication-leader.ts'
 import { replicationRequestMutants } from './replication-requests.ts'
+import { shareGroupMutants } from './share-groups.ts'
 import { transactionMutants } from './transactions.ts'
 
 /** Every planted bug, from the lowest layer up; those that are not seen too. */
@@ -37,5 +38,6 @@ export const allMutants: readonly Mutant[] = [
   ...coordinatorMutants,
   ...consumerGroupMutants,
   ...transactionMutants,
+  ...shareGroupMutants,
   ...brokerMutants
 ]

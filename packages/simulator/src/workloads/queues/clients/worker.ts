@@ -24,7 +24,16 @@ export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, worke
 export type WorkerCounts = ReturnType<typeof newWorkerCounts>
 
 /** Of 100 answers with records. */
-const MISHAPS = { dies: 2, hangsUp: 2, leaves: 2, neverAcknowledges: 3, dawdles: 2, renews: 4, keepsSome: 10 } as const
+const MISHAPS = {
+  dies: 2,
+  hangsUp: 2,
+  leaves: 2,
+  neverAcknowledges: 3,
+  dawdles: 2,
+  renews: 4,
+  meddles: 8,
+  keepsSome: 10
+} as const
 /** Of 100 requests: the connection is cut while it is under way. */
 const CUTS_OF_100 = 1
 const CUT_MS_MAX = 20
@@ -121,6 +130,7 @@ export class Worker {
     if (mishap === 'leaves') this.leave()
     if (mishap === 'neverAcknowledges') held.clear()
     if (mishap === 'dawdles') await this.#process.sleep(group.lockMs * 1.2)
+    if (mishap === 'meddles') await this.#meddle(session, [...held.values()][0]!.partition)
     if (mishap === 'renews' && this.#habits.version >= 2) await this.#workLong(session, [...held.values()])
     const decisions: Decision[] = []
     for (const [name, one] of held) {
@@ -129,6 +139,18 @@ export class Worker {
       decisions.push({ ...one, verdict: this.#decide(one.delivery) })
     }
     return decisions
+  }
+
+  /** Releases a record that only other workers have had. No history notes that, because it must have no effect. */
+  async #meddle(session: ShareSession, partition: number): Promise<void> {
+    const { name, histories } = this.#options
+    const { deliveries } = histories[partition]!.round
+    const own = new Set(deliveries.filter(({ fetch }) => fetch.worker === name).map(({ offset }) => offset))
+    const other = deliveries.findLast(
+      ({ offset, acknowledgements }) => !own.has(offset) && acknowledgements.length === 0
+    )
+    if (other === undefined) return
+    await session.acknowledge([{ partition, delivery: { ...other, acknowledgements: [] }, verdict: 'release' }])
   }
 
   /** For longer than a lock lasts. */
