@@ -21,7 +21,7 @@ export interface WorkerOptions {
 }
 
 export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, workerLeaves: 0 })
-export type WorkerCounts = ReturnType<typeof newWorkerCounts>
+type WorkerCounts = ReturnType<typeof newWorkerCounts>
 
 /** Of 100 answers with records. */
 const MISHAPS = {
