@@ -11,6 +11,7 @@
 //   cores  the same for more cores than this machine has, by simulation
 //   console  producers' p99 during a search of the console, and the time for a list of 5,000 topics
 //   queue  records a second through one share group, also in order by key; what 100,000 delayed records cost
+//   tier   processor time and memory of uploads, and reads from a bucket beside those from the disk; installs SeaweedFS
 // and what moved since the stored baseline. Figures of different machines, or of a busy one, cannot be compared: the baseline tells
 // its own.
 //   npm run bench -- [PART]… [--seconds 10] [--save] [--profile FOLDER]
@@ -18,7 +19,7 @@
 // runs another build and this one in turn, and says what moved by more than noise. --compare-node FILE does so with another Node.
 // It ends after --limit seconds, whatever has been measured.
 //   --save           makes what was measured the baseline (scripts/bench/baseline.json)
-//   --profile FOLDER has the brokers of macro and queue write CPU profiles (node --cpu-prof), which speedscope or a browser's developer
+//   --profile FOLDER has the brokers of macro, queue and tier write CPU profiles (node --cpu-prof), which speedscope or a browser's developer
 //                    tools show as flame graphs
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
@@ -36,6 +37,7 @@ import { runPlan } from './bench/plan.mjs'
 import { runQueue } from './bench/queue.mjs'
 import { runSecurity } from './bench/security.mjs'
 import { runTestCluster } from './bench/test-cluster.mjs'
+import { runTier } from './bench/tier.mjs'
 
 const baselineFile = new URL('bench/baseline.json', import.meta.url)
 const { values, positionals } = parseArgs({
@@ -67,7 +69,8 @@ const benchmarks = {
   host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
   cores: { title: 'hosts × cores, simulated', run: runCores },
   console: { title: 'the console', run: runConsole },
-  queue: { title: 'queues', run: () => runQueue({ seconds, profileFolder }) }
+  queue: { title: 'queues', run: () => runQueue({ seconds, profileFolder }) },
+  tier: { title: 'tiered storage', run: () => runTier({ profileFolder }) }
 }
 const allParts = Object.keys(benchmarks)
 const parts = positionals.length > 0 ? positionals : allParts

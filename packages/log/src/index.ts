@@ -18,6 +18,7 @@ export {
 } from './checkpoint.ts'
 export { forEachBounded } from './concurrency.ts'
 export { makeOwnCopy, syncPath } from './io/own-copy.ts'
+export { FilePool } from './files/file-pool.ts'
 export { isDiskFailure } from './files/log-dir-watch.ts'
 export { nodeFileSystem } from './io/node-file-system.ts'
 export { nodeFolderLocks } from './io/node-folder-locks.ts'

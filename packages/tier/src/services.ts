@@ -55,5 +55,6 @@ export class TierServices {
   close(): void {
     this.copyRate.stop()
     this.#fetchRate.stop()
+    this.chunks.close()
   }
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { Gate } from '@gregor/base'
+import { FilePool } from '@gregor/log'
 import type { Bucket } from '../bucket.ts'
 import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
@@ -12,6 +13,8 @@ const FETCHES_MAX = 8
 const AHEAD_FETCHES_MAX = 6
 /** Chunks that stay in memory while the disk does not take them. */
 const UNWRITTEN_MAX = 4
+/** To open and close a chunk for each fetch would take longer than to read it. */
+const OPEN_FILES = { openMax: 16, idleMs: 5000, dirs: 1, dirOf: () => undefined }
 
 interface Chunk {
   readonly path: string
@@ -30,14 +33,16 @@ export class ChunkCache {
   readonly #chunks = new Map<string, Chunk>()
   readonly #loading = new Map<string, Promise<Chunk>>()
   readonly #fetches = new Gate(FETCHES_MAX)
+  readonly #open: FilePool
   #emptied: Promise<void> | undefined
   #files = 0
   #bytes = 0
   #unwritten = 0
 
-  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder'>, bucket: Pick<Bucket, 'get'>) {
+  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
     this.#ports = ports
     this.#bucket = bucket
+    this.#open = new FilePool({ ...ports, ...OPEN_FILES })
   }
 
   get bytes(): number {
@@ -78,6 +83,10 @@ export class ChunkCache {
     return bytes
   }
 
+  close(): void {
+    void this.#open.close()
+  }
+
   async #readChunk(object: TierObject, number: number, target: Buffer, position: number): Promise<void> {
     const chunk = await this.#load(object, number)
     if (chunk.unwritten !== undefined) return void chunk.unwritten.copy(target, 0, position)
@@ -91,12 +100,7 @@ export class ChunkCache {
   }
 
   async #readFile({ path }: Chunk, target: Buffer, position: number): Promise<boolean> {
-    const file = await this.#ports.fileSystem.open(path, 'read')
-    try {
-      return (await file.read(target, position)) === target.length
-    } finally {
-      await file.close()
-    }
+    return (await this.#open.use(path, 'write', (file) => file.read(target, position))) === target.length
   }
 
   async #load(object: TierObject, number: number): Promise<Chunk> {
@@ -141,12 +145,7 @@ export class ChunkCache {
       this.#emptied = undefined
       throw error
     })
-    const file = await fileSystem.open(path, 'create')
-    try {
-      await file.write([bytes], 0)
-    } finally {
-      await file.close()
-    }
+    await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
   /** A disk that takes no chunk gets back the room of all others. */
@@ -163,7 +162,10 @@ export class ChunkCache {
     this.#bytes -= chunk.sizeBytes
     if (chunk.unwritten !== undefined) this.#unwritten--
     // The next start empties the folder.
-    this.#ports.fileSystem.remove(chunk.path).catch(() => {})
+    this.#open
+      .forget(chunk.path)
+      .then(() => this.#ports.fileSystem.remove(chunk.path))
+      .catch(() => {})
   }
 }
 

@@ -1,0 +1,147 @@
+import { execFileSync } from 'node:child_process'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { IncrementalAlterConfigsApi } from '../../packages/protocol/dist/messages/incremental-alter-configs.js'
+import { ListOffsetsApi } from '../../packages/protocol/dist/messages/list-offsets.js'
+import { startSeaweed } from '../seaweedfs.mjs'
+import { batchOf } from './batches.mjs'
+import { startCluster } from './cluster.mjs'
+import { openConnection } from './connection.mjs'
+import { readAll } from './consume.mjs'
+import { eventually } from './eventually.mjs'
+import { rounded } from './measured.mjs'
+import { freePorts } from './ports.mjs'
+import { encodeProduce, sendProduce } from './produce.mjs'
+import { createTopic } from './topics.mjs'
+
+const SEGMENT_BYTES = 128 * 2 ** 20
+const UPLOAD_BYTES_PER_SECOND = 20e6
+const IDLE_MS = 5000
+/** Timestamps of ListOffsets. */
+const specs = { localStart: -4, lastTiered: -5 }
+
+/**
+ * One broker and SeaweedFS on this machine: the broker's processor time and memory for uploads, and how fast one consumer reads
+ * a partition in order, from the disk and from the bucket.
+ */
+export async function runTier({ profileFolder }) {
+  execFileSync(fileURLToPath(new URL('../install-seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
+  const store = await startSeaweed(freePorts)
+  const lines = []
+  const cluster = await startCluster({
+    brokers: 1,
+    profileFolder,
+    imports: ['live-bytes.mjs', ...(profileFolder === undefined ? [] : ['profile.mjs'])],
+    onLine: (_, line) => lines.push(line),
+    settings: {
+      ...store.settings,
+      'remote.log.manager.task.interval.ms': '1000',
+      'remote.log.manager.copy.max.bytes.per.second': String(UPLOAD_BYTES_PER_SECOND),
+      'log.retention.check.interval.ms': '1000'
+    }
+  })
+  const connection = await openConnection(cluster.ports[0])
+  try {
+    const small = await filled(cluster, connection, 'small', 1)
+    const large = await filled(cluster, connection, 'large', 3)
+    await large.read()
+    const local = await large.read()
+    const uploadBytes = await memoryOfUpload(small, () => liveBytes(cluster, lines))
+    const idle = await spent(cluster, () => pause(IDLE_MS))
+    const busy = await spent(cluster, () => upload(large))
+    const uploadCpuSeconds = busy.cpuSeconds - (idle.cpuSeconds / idle.seconds) * busy.seconds
+    const cold = await readCold(small).then(() => readCold(large))
+    return {
+      'uploads, MB a second': rounded(large.bytes / busy.seconds / 1e6),
+      'uploads at 20 MB/s, % of a core': rounded((100 * uploadCpuSeconds * UPLOAD_BYTES_PER_SECOND) / large.bytes),
+      'the broker without uploads, % of a core': rounded((100 * idle.cpuSeconds) / idle.seconds),
+      'memory of an upload, MB': rounded(uploadBytes / 1e6),
+      'reads from the disk, MB a second': rounded(local / 1e6),
+      'reads from the bucket, MB a second': rounded(cold / 1e6),
+      'reads from the cache of the bucket, MB a second': rounded((await large.read()) / 1e6),
+      'from the bucket, times the speed from the disk': rounded(cold / local)
+    }
+  } finally {
+    connection.close()
+    await cluster.stop()
+    await store.dispose()
+  }
+}
+
+/** A partition with so many closed segments, which are not uploaded yet. */
+async function filled(cluster, connection, name, segments) {
+  const configs = {
+    'remote.storage.enable': 'true',
+    'remote.log.copy.disable': 'true',
+    'retention.ms': '-1',
+    'segment.bytes': String(SEGMENT_BYTES)
+  }
+  const { topicId } = await createTopic(cluster, { name, partitions: 1, replicas: 1, configs })
+  const { records, count } = batchOf(1024, 256 * 1024)
+  const request = [Buffer.concat(encodeProduce(topicId, [{ index: 0, records }]))]
+  const batches = segments * Math.floor(SEGMENT_BYTES / records.length)
+  for (let batch = 0; batch <= batches; batch++) await sendProduce(connection, request)
+  const bytes = batches * records.length
+  return {
+    bytes,
+    closedEnd: batches * count,
+    set: (key, value) => setConfig(connection, name, key, value),
+    offset: (which) => offsetOf(connection, name, specs[which]),
+    /** Resolves with bytes a second. */
+    read: async () => {
+      const startMs = performance.now()
+      await readAll(connection, { topicId, partitions: [0] })
+      return (1000 * bytes) / (performance.now() - startMs)
+    }
+  }
+}
+
+/** Looks seldom, since that costs the broker time too. */
+async function upload(topic, meanwhile = async () => {}) {
+  await topic.set('remote.log.copy.disable', 'false')
+  await eventually(async () => {
+    await pause(500)
+    await meanwhile()
+    return (await topic.offset('lastTiered')) === topic.closedEnd - 1
+  })
+}
+
+async function memoryOfUpload(topic, measure) {
+  const before = await measure()
+  let most = before
+  await upload(topic, async () => void (most = Math.max(most, await measure())))
+  return most - before
+}
+
+async function spent(cluster, work) {
+  const [startMs, cpuBefore] = [performance.now(), await cluster.cpuSeconds()]
+  await work()
+  return { seconds: (performance.now() - startMs) / 1000, cpuSeconds: (await cluster.cpuSeconds()) - cpuBefore }
+}
+
+async function readCold(topic) {
+  await topic.set('local.retention.bytes', '1')
+  await eventually(async () => (await topic.offset('localStart')) === topic.closedEnd)
+  return topic.read()
+}
+
+/** Objects and buffers of the broker, without its garbage. */
+async function liveBytes(cluster, lines) {
+  lines.length = 0
+  cluster.signal(1, 'SIGUSR2')
+  const find = () => /live bytes: (\d+)/.exec(lines.join('\n'))
+  await eventually(find)
+  return Number(find()[1])
+}
+
+async function setConfig(connection, topic, name, value) {
+  const resources = [{ resourceType: 2, resourceName: topic, configs: [{ name, configOperation: 0, value }] }]
+  const { responses } = await connection.request(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
+  if (responses[0].errorCode !== 0) throw new Error(`${topic} does not take ${name}: ${responses[0].errorMessage}`)
+}
+
+async function offsetOf(connection, name, timestamp) {
+  const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp }] }]
+  const answer = await connection.request(ListOffsetsApi, 9, { replicaId: -1, isolationLevel: 0, topics })
+  return answer.topics[0].partitions[0].offset
+}
