@@ -5,8 +5,9 @@ import { repository, sourceFiles, testFiles } from '../support/sources.ts'
 
 const page = readFileSync(join(repository, 'docs/reference/codes.md'), 'utf8')
 const defined = new Set([...page.matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!))
+// S3 is the object store.
 const named = [...sourceFiles(), ...testFiles()].flatMap(({ path, text }) =>
-  [...text.matchAll(/\b[BCELPQRST]\d{1,2}\b/g)].map(([code]) => ({ path, code }))
+  [...text.matchAll(/\b(?!S3\b)[BCELOPQRST]\d{1,2}\b/g)].map(([code]) => ({ path, code }))
 )
 
 test('every code that a comment, a test or a planted bug names, such as P14, is defined in docs/reference/codes.md', () => {

@@ -52,8 +52,23 @@ export interface ObservedCluster {
   readonly nodes: readonly ObservedNode[]
   node(id: number): ObservedNode
   readonly seed: number
+  /** Simulated time. */
+  readonly nowMs: number
   /** All work, and nothing has struck them but slow processes. */
   readonly onlySlow: boolean
+}
+
+/** An object of the bucket has come or gone. Times are simulated ones. */
+export interface BucketChange {
+  readonly key: string
+  /** Undefined = it is deleted. */
+  readonly bytes: Buffer | undefined
+  /** Who asked for it. */
+  readonly nodeId: number
+  readonly sentMs: number
+  readonly arrivedMs: number
+  /** The call had ended before. */
+  readonly isLate: boolean
 }
 
 /**
@@ -72,6 +87,7 @@ export interface Checker {
   raftWritten?(node: ObservedNode, write: RaftWrite): void
   /** The node has applied an entry, or a snapshot, of the metadata log. */
   applied?(node: ObservedNode, delta: MetadataDelta, image: MetadataImage): void
+  bucketChanged?(change: BucketChange): void
   /** An event has run in this node, and all that follows from it at once. */
   afterEvent?(node: ObservedNode): void
   /** Everything is healed, at rest and idle. */

@@ -1,6 +1,7 @@
 import type { Checker, ObservedCluster } from '../types.ts'
 import { AllHealed } from './end/all-healed.ts'
 import { EqualLogs } from './end/equal-logs.ts'
+import { TierAtRest } from './end/tier-at-rest.ts'
 import { MoveRules } from './metadata/move-rules.ts'
 import { NeedlessElections } from './metadata/needless-elections.ts'
 import { PartitionStates } from './metadata/partition-states.ts'
@@ -18,6 +19,7 @@ export function allCheckers(cluster: ObservedCluster): Checker[] {
     new NeedlessElections(cluster),
     new PartitionChecker(cluster),
     new AllHealed(cluster),
-    new EqualLogs(cluster)
+    new EqualLogs(cluster),
+    new TierAtRest(cluster)
   ]
 }

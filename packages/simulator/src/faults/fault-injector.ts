@@ -29,6 +29,7 @@ export class FaultInjector {
 
   /** Everything works again: power, network, disks, time. */
   heal(): void {
+    this.#cluster.bucket.trouble.clear()
     this.#active = false
     this.#cluster.network.healAll()
     for (const node of this.#cluster.nodes) {

@@ -26,7 +26,9 @@ export const faultKinds = [
   'logDirFails',
   'noDescriptors',
   'strikeMove',
-  'strikeQueue'
+  'strikeQueue',
+  'bucketFails',
+  'strikeTier'
 ] as const
 
 export type FaultKind = (typeof faultKinds)[number]
@@ -59,7 +61,9 @@ const most: Record<FaultKind, number> = {
   logDirFails: 40,
   noDescriptors: 40,
   strikeMove: 120,
-  strikeQueue: 60
+  strikeQueue: 60,
+  bucketFails: 120,
+  strikeTier: 60
 }
 
 /** Of a cluster whose nodes have two log dirs, one of which fails in most of the runs. */
@@ -89,12 +93,20 @@ export function withStruckQueues(faults: FaultRates, random: SeededRandom): Faul
   return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
 }
 
+/** Of a cluster with a bucket. */
+export function withTroubledTier(faults: FaultRates, random: SeededRandom): FaultRates {
+  const rates = (['bucketFails', 'strikeTier'] as const).map((kind) => [kind, random.between(5, most[kind])] as const)
+  return new Map([...faults, ...rates])
+}
+
 const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
   'logDirFails',
   'slow',
   'noDescriptors',
   'strikeMove',
-  'strikeQueue'
+  'strikeQueue',
+  'bucketFails',
+  'strikeTier'
 ])
 
 /** Each kind is off in most of the runs. In some, those that are there come thick and fast. */

@@ -1,5 +1,6 @@
 import { brokerKeys } from '@gregor/config'
 import { queueSteps, queueTopics } from '../workloads/queues/settings.ts'
+import { bucketSteps, mishaps } from '../world/sim-bucket.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 import type { SimNode } from '../world/sim-node.ts'
 import type { SeededRandom } from '../world/random.ts'
@@ -180,6 +181,21 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
         const nodes = topic === undefined ? [cluster.node(askedId)] : leaders(context, topic)
         withNode(context, nodes, (node) => random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, node))
       })
+    )
+    return true
+  },
+  bucketFails: ({ cluster: { bucket }, random, later }) => {
+    const mishap = random.pick(mishaps)!
+    bucket.trouble.set(mishap, mishap === 'away' ? 1 : random.between(0.2, 1))
+    later(random.skewed(300, 5_000), () => bucket.trouble.delete(mishap))
+    return true
+  },
+  strikeTier: (context) => {
+    const { cluster, random, later } = context
+    context.steps.atNext(random.pick(bucketSteps)!, (nodeId) =>
+      later(random.skewed(0, 30), () =>
+        random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, cluster.node(nodeId))
+      )
     )
     return true
   }

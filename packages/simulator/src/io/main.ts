@@ -9,7 +9,7 @@ const usage = `npm run simulate -- --seed N [--log] [--trace]       one seed, to
 npm run simulate -- [--first N] --seeds M             seeds N … N + M - 1
 npm run simulate -- [--first N] --minutes M           seeds from N on, for M minutes
    --jobs N   processes (default 2)    --stop   ends at the first failure
-   --queues   every run has share groups`
+   --queues   every run has share groups    --tier   every run has a bucket`
 
 /** Between two signs of life of a long range. */
 const seedsPerWord = 1_000
@@ -26,10 +26,11 @@ async function main(): Promise<number> {
       log: { type: 'boolean', default: false },
       trace: { type: 'boolean', default: false },
       queues: { type: 'boolean', default: false },
+      tier: { type: 'boolean', default: false },
       stop: { type: 'boolean', default: false }
     }
   })
-  const { seed, first, seeds, minutes, jobs, stop, queues } = values
+  const { seed, first, seeds, minutes, jobs, stop, queues, tier } = values
   if (seed !== undefined) return one(whole('seed', seed), values)
   if (seeds === undefined && minutes === undefined) {
     console.error(usage)
@@ -37,15 +38,16 @@ async function main(): Promise<number> {
   }
   const count = seeds === undefined ? Number.POSITIVE_INFINITY : whole('seeds', seeds)
   const forMs = minutes === undefined ? Number.POSITIVE_INFINITY : whole('minutes', minutes) * 60_000
-  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs), stop, queues })
+  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs), stop, queues, tier })
 }
 
 async function one(
   seed: number,
-  options: { readonly log: boolean; readonly trace: boolean; readonly queues: boolean }
+  options: { readonly log: boolean; readonly trace: boolean; readonly queues: boolean; readonly tier: boolean }
 ): Promise<number> {
   const report = await runSeed(seed, {
     queues: options.queues,
+    tier: options.tier,
     ...(options.log ? { logger: (nowMs: () => number) => consoleLogger(nowMs) } : {}),
     ...(options.trace ? { onTrace: (line: string) => void process.stdout.write(line) } : {})
   })
@@ -66,8 +68,9 @@ async function many(options: {
   readonly jobs: number
   readonly stop: boolean
   readonly queues: boolean
+  readonly tier: boolean
 }): Promise<number> {
-  const { first, count, forMs, jobs, stop, queues } = options
+  const { first, count, forMs, jobs, stop, queues, tier } = options
   const tally = new Tally()
   const startMs = performance.now()
   let given = 0
@@ -75,14 +78,16 @@ async function many(options: {
     jobs,
     next: () => {
       const over = given >= count || performance.now() - startMs > forMs || (stop && tally.failures > 0)
-      return over ? undefined : { seed: first + given++, queues }
+      return over ? undefined : { seed: first + given++, queues, tier }
     },
     onResult: (result) => {
       tally.add(result)
       if (tally.seeds % seedsPerWord === 0) console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
-      console.log(`  again: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}`)
+      console.log(
+        `  again: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${tier ? ' --tier' : ''}`
+      )
     }
   })
   console.log(tally.text(performance.now() - startMs, jobs))

@@ -1,9 +1,11 @@
+import type { DrawOptions } from '../run/draw.ts'
+
 /** What a worker is to run: its first argument, as JSON. */
 export interface MutantOrder {
   /** Undefined = the code as it is. */
   readonly mutant: string | undefined
-  /** Every seed runs with share groups. */
-  readonly queues: boolean
+  /** What every seed runs with. */
+  readonly forced: DrawOptions
   readonly firstSeed: number
   readonly lastSeed: number
 }

@@ -33,12 +33,12 @@ export class MutantRunner {
   /** Runs seeds until one catches the mutant. */
   async try(mutant: Mutant): Promise<MutantResult> {
     const { seedsMax } = this.#options
-    const queues = mutant.queues === true
+    const forced = { queues: mutant.queues === true, tier: mutant.tier === true }
     let hangs = 0
     for (let firstSeed = 1; firstSeed <= seedsMax;) {
-      const end = await this.#run({ mutant: mutant.name, queues, firstSeed, lastSeed: seedsMax })
+      const end = await this.#run({ mutant: mutant.name, forced, firstSeed, lastSeed: seedsMax })
       if (end.kind === 'passed') break
-      if (end.kind === 'failed' && (await this.#passes(end.seed, queues))) {
+      if (end.kind === 'failed' && (await this.#passes(end.seed, forced))) {
         const { seed, invariant, message } = end
         return { mutant, outcome: 'caught', seeds: seed, foundBy: invariant, message }
       }
@@ -52,11 +52,11 @@ export class MutantRunner {
     return { mutant, outcome, seeds, foundBy: undefined, message: undefined }
   }
 
-  #passes(seed: number, queues: boolean): Promise<boolean> {
-    const run = `${seed} ${queues}`
+  #passes(seed: number, forced: MutantOrder['forced']): Promise<boolean> {
+    const run = `${seed} ${JSON.stringify(forced)}`
     const known = this.#passesClean.get(run)
     if (known !== undefined) return known
-    const order = { mutant: undefined, queues, firstSeed: seed, lastSeed: seed }
+    const order = { mutant: undefined, forced, firstSeed: seed, lastSeed: seed }
     const passes = this.#run(order).then(({ kind }) => kind === 'passed')
     this.#passesClean.set(run, passes)
     return passes

@@ -33,7 +33,7 @@ async function runSeeds(): Promise<void> {
   const { runSeed } = await import('../index.ts')
   for (; seed <= order.lastSeed; seed++) {
     tell({ type: 'begins', seed })
-    const { failure } = await runSeed(seed, { queues: order.queues })
+    const { failure } = await runSeed(seed, order.forced)
     if (failure !== undefined) return tell(failed(failure.invariant, failure.message))
     tell({ type: 'passed', seed })
   }

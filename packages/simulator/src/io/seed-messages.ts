@@ -3,6 +3,8 @@ export interface SeedTask {
   readonly seed: number
   /** With share groups, whatever the seed draws. */
   readonly queues: boolean
+  /** With a bucket, likewise. */
+  readonly tier: boolean
 }
 
 /** What came of it. */

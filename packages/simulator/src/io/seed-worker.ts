@@ -10,9 +10,9 @@ process.on('message', (task: SeedTask) => {
   void work(task)
 })
 
-async function work({ seed, queues }: SeedTask): Promise<void> {
-  const report = await runSeed(seed, { queues })
-  const again = seed % repeatEvery === 0 ? await runSeed(seed, { queues }) : undefined
+async function work({ seed, ...forced }: SeedTask): Promise<void> {
+  const report = await runSeed(seed, forced)
+  const again = seed % repeatEvery === 0 ? await runSeed(seed, forced) : undefined
   const repeats = again === undefined || again.traceHash === report.traceHash
   const result: SeedResult = {
     seed,

@@ -17,6 +17,7 @@ import { replicationFollowerMutants } from './replication-follower.ts'
 import { replicationLeaderMutants } from './replication-leader.ts'
 import { replicationRequestMutants } from './replication-requests.ts'
 import { shareGroupMutants } from './share-groups.ts'
+import { tierMutants } from './tier.ts'
 import { transactionMutants } from './transactions.ts'
 
 /** Every planted bug, from the lowest layer up; those that are not seen too. */
@@ -39,5 +40,6 @@ export const allMutants: readonly Mutant[] = [
   ...consumerGroupMutants,
   ...transactionMutants,
   ...shareGroupMutants,
+  ...tierMutants,
   ...brokerMutants
 ]

@@ -18,6 +18,8 @@ export interface Mutant {
   readonly violates: readonly string[]
   /** Only share groups meet it: every seed runs with them. */
   readonly queues?: true
+  /** Only tiered topics meet it: every seed runs with a bucket. */
+  readonly tier?: true
   /** Set when the simulator hardly ever meets it. Undefined = the simulator must find it. */
   readonly outside?: Outside
 }

@@ -26,7 +26,7 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
     '## Found by the simulator',
     '',
     'A seed counts only if it passes without the bug. The column says how many seeds were run until one failed.',
-    'For the bugs of share groups, every seed runs with `--queues`.',
+    'For the bugs of share groups, every seed runs with `--queues`, and for those of the tier with `--tier`.',
     '',
     '| Mutant | What is broken | Bug | Seeds | Found by |',
     '| --- | --- | --- | ---: | --- |',

@@ -14,18 +14,22 @@ import {
   withStruckMoves
 } from '../faults/rates.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
+import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
 
 export interface DrawOptions {
   /** The run has share groups, whether or not its seed draws them. */
   readonly queues?: boolean
+  /** The run has a bucket, likewise. */
+  readonly tier?: boolean
 }
 
 /** Draws a run: most seeds have few kinds of trouble, so that each kind meets a cluster that otherwise works. */
-export function drawRun(seed: number, { queues = false }: DrawOptions = {}): Draw {
+export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const troubled = drawTroubledRun(seed)
-  const draw = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
+  const local = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
+  const draw = tier || hasTier(seed) ? withTier(local, seed) : local
   if (random.chance(0.02)) return becalmed(draw, random)
   return random.chance(0.1) ? { ...draw, faults: withSlowProcesses(draw.faults, random) } : draw
 }
@@ -57,6 +61,7 @@ function drawTroubledRun(seed: number): Draw {
     transactions: drawTransactions(seed),
     groups,
     queues: undefined,
+    topicConfigs: {},
     network: drawNetwork(random),
     disk: drawDisk(random),
     faults: withShortages(twoDirs ? withLogDirFailures(drawFaults(random), dirsRandom) : drawFaults(random)),

@@ -6,6 +6,7 @@ import { createTopicsWorkload } from '../workloads/topics.ts'
 import { FaultInjector } from '../faults/fault-injector.ts'
 import type { FaultKind } from '../faults/rates.ts'
 import { Violation, type Workload } from '../types.ts'
+import type { BucketStep } from '../world/sim-bucket.ts'
 import { SimCluster } from '../world/sim-cluster.ts'
 import { Trace } from '../world/trace.ts'
 import { type DrawOptions, drawRun } from './draw.ts'
@@ -88,15 +89,17 @@ class Run {
   readonly #cluster: SimCluster
   readonly #draw: Draw
   #workloads: readonly Workload[] = []
+  readonly #bucketCalls = new Map<string, number>()
 
   constructor(cluster: SimCluster, draw: Draw) {
     this.#cluster = cluster
     this.#draw = draw
     this.injector = new FaultInjector(cluster, draw.faults)
+    cluster.bucket.onStep = (step, nodeId) => this.#noteStep(step, nodeId)
   }
 
   counts(): ReadonlyMap<string, number> {
-    const counts = new Map<string, number>()
+    const counts = new Map(this.#bucketCalls)
     for (const workload of this.#workloads) {
       for (const [name, count] of Object.entries(workload.counts())) counts.set(name, (counts.get(name) ?? 0) + count)
     }
@@ -185,6 +188,12 @@ class Run {
     cluster.note('checks')
     await this.#await(() => Promise.all(this.#workloads.map((workload) => workload.check())), 'check of workloads')
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
+  }
+
+  #noteStep(step: BucketStep, nodeId: number): void {
+    const name = `bucket ${step}`
+    if (step.endsWith('done')) this.#bucketCalls.set(name, (this.#bucketCalls.get(name) ?? 0) + 1)
+    this.injector.steps.taken(step, nodeId)
   }
 
   /** Simulated time goes on while the task waits for answers. */

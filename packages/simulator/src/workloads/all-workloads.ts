@@ -29,13 +29,16 @@ export interface WorkloadDraw {
   }
   /** Share groups; undefined = this run has none. */
   readonly queues: QueueSettings | undefined
+  /** What the topics of all workloads have in common. */
+  readonly topicConfigs: Readonly<Record<string, string>>
   /** Undefined = every partition stays where it was created. */
   readonly moves: MovesSettings | undefined
 }
 
 /** The topics of all workloads. */
-export function wholeShape({ shape, transactions, queues }: WorkloadDraw): WorkloadShape {
-  return { topics: [shape, transactions, queues && queueShape(queues)].flatMap((one) => one?.topics ?? []) }
+export function wholeShape({ shape, transactions, queues, topicConfigs }: WorkloadDraw): WorkloadShape {
+  const topics = [shape, transactions, queues && queueShape(queues)].flatMap((one) => one?.topics ?? [])
+  return { topics: topics.map((topic) => ({ ...topic, configs: { ...topicConfigs, ...topic.configs } })) }
 }
 
 /** What runs while there is trouble, when the topics of the shapes are there. */

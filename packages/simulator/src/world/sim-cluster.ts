@@ -5,6 +5,7 @@ import { ClientConnections } from './client-connections.ts'
 import { SimNetwork, type NetworkTemper } from './network.ts'
 import { PeerWorld } from './peers.ts'
 import { SeededRandom } from './random.ts'
+import { SimBucket } from './sim-bucket.ts'
 import type { DiskTemper } from './sim-disk.ts'
 import { SimNode } from './sim-node.ts'
 import { type ClockError, SimProcess } from './sim-process.ts'
@@ -40,6 +41,8 @@ export class SimCluster implements ObservedCluster {
   readonly time: SimTime
   readonly network: SimNetwork
   readonly nodes: readonly SimNode[]
+  /** Only nodes with `bucketSettings` use it. */
+  readonly bucket: SimBucket
   readonly watch = new Watch()
   readonly random: SeededRandom
   /** A process that is never killed: faults and final reads use its clock. */
@@ -77,10 +80,16 @@ export class SimCluster implements ObservedCluster {
       onRaftSent: ({ host }, message) => this.watch.raftSent(this.node(host), message)
     })
     this.#clients = new ClientConnections(this.network)
+    this.bucket = new SimBucket({
+      time: this.time,
+      random: new SeededRandom(seed ^ 0xb0c7),
+      onChange: (change) => this.watch.bucketChanged(change)
+    })
     const voters = Array.from({ length: nodeCount }, (_, index) => `${index + 1}@node${index + 1}:9093`).join(',')
     const surroundings = {
       time: this.time,
       peers,
+      bucket: this.bucket,
       clients: this.#clients,
       watch: this.watch,
       logger: options.logger(() => this.time.nowMs),
@@ -95,6 +104,10 @@ export class SimCluster implements ObservedCluster {
       (_, index) => new SimNode(index + 1, surroundings, this.random.fork())
     )
     this.clock = new SimProcess({ name: 'observer', host: firstClientHost - 1, time: this.time })
+  }
+
+  get nowMs(): number {
+    return this.time.nowMs
   }
 
   node(id: number): SimNode {

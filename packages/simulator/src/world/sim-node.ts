@@ -1,11 +1,12 @@
 import { asError, type Logger } from '@gregor/base'
 import type { MemoryFileSystem } from '@gregor/log'
-import { type Platform, readNodeConfig, type RunningNode, runNode } from '@gregor/server/node'
+import { NodeTier, type Platform, readNodeConfig, type RunningNode, runNode } from '@gregor/server/node'
 import type { HardState } from 'raft-ts'
 import { type ObservedNode, Violation } from '../types.ts'
 import type { ClientConnections } from './client-connections.ts'
 import type { PeerWorld } from './peers.ts'
 import type { SeededRandom } from './random.ts'
+import type { SimBucket } from './sim-bucket.ts'
 import { SimDisk, type DiskTemper } from './sim-disk.ts'
 import { type ClockError, SimProcess } from './sim-process.ts'
 import type { SimTime } from './sim-time.ts'
@@ -16,6 +17,7 @@ import { worldPlatform } from './world-platform.ts'
 export interface NodeSurroundings {
   readonly time: SimTime
   readonly peers: PeerWorld
+  readonly bucket: SimBucket
   readonly clients: ClientConnections
   readonly watch: Watch
   readonly logger: Logger
@@ -225,8 +227,8 @@ export class SimNode implements ObservedNode {
   }
 
   #world(process: SimProcess): Platform {
-    const { peers, clients, logger, watch } = this.#surroundings
-    return worldPlatform({
+    const { peers, bucket, clients, logger, watch } = this.#surroundings
+    const platform = worldPlatform({
       process,
       disk: this.storage,
       peers,
@@ -239,5 +241,6 @@ export class SimNode implements ObservedNode {
       onRaftWritten: (write) => watch.raftWritten(this, write),
       createClientListener: (options) => clients.listener(process, options)
     })
+    return { ...platform, openTier: (parts) => new NodeTier(bucket.attach(process), parts) }
   }
 }

@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import type { RaftWrite } from '@gregor/controller'
 import type { RaftMessage } from 'raft-ts'
-import type { Checker, ObservedNode } from '../types.ts'
+import type { BucketChange, Checker, ObservedNode } from '../types.ts'
 
 /** Tells all checkers what happens, and keeps the first failure. */
 export class Watch {
@@ -31,6 +31,10 @@ export class Watch {
 
   raftWritten(node: ObservedNode, write: RaftWrite): void {
     this.#tell((checker) => checker.raftWritten?.(node, write))
+  }
+
+  bucketChanged(change: BucketChange): void {
+    this.#tell((checker) => checker.bucketChanged?.(change))
   }
 
   /** By far the most frequent. */

@@ -73,7 +73,7 @@ const clock = {
 
 export function fakeCluster(nodes: readonly FakeNode[]): ObservedCluster {
   const node = (id: number): FakeNode => nodes.find((one) => one.id === id)!
-  return { clock, nodes, node, seed: 1, onlySlow: false }
+  return { clock, nodes, node, seed: 1, nowMs: 0, onlySlow: false }
 }
 
 function follower(id: number): RaftStatus {
@@ -109,8 +109,13 @@ export class FakeLog {
   highWatermark = 0
   flushedOffset = 0
   epochs: { epoch: number; start: number }[] = []
+  localStart: number | undefined
   end: number | undefined
   stable: number | undefined
+
+  get localStartOffset(): number {
+    return this.localStart ?? this.logStartOffset
+  }
 
   get logEndOffset(): number {
     const last = this.batches.at(-1)

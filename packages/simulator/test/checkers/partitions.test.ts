@@ -81,6 +81,15 @@ class Story {
     return this
   }
 
+  /** The first batch of node 1 arrives in the bucket, or goes. */
+  bucket(change: 'stores' | 'deletes'): this {
+    const bytes = this.node(1).logs.get(key)!.batches[0]!
+    const objectKey = `root/${partitionZero.topicId}/0/${'0'.repeat(20)}-0-0-0-${bytes.length}-ab`
+    const call = { key: objectKey, nodeId: 1, sentMs: 0, arrivedMs: 0, isLate: false }
+    this.checker.bucketChanged({ ...call, bytes: change === 'stores' ? bytes : undefined })
+    return this
+  }
+
   /** Node 1 leads in epoch 0, and has committed one batch on all. */
   committedOne(): this {
     return this.leads(1, 0)
@@ -96,6 +105,17 @@ function ends(tell: (story: Story) => void, ...configs: MetadataRecord[]): strin
 const unclean = configRecord('unclean.leader.election.enable', 'true')
 
 describe('a partition in good order', () => {
+  test('uploads a committed segment, deletes its copies, and at last the object', () => {
+    const outcome = ends((story) => {
+      story
+        .committedOne()
+        .bucket('stores')
+        .logs([1, 2, 3], (log) => (log.localStart = 1))
+      story.logs([1, 2, 3], (log) => (log.logStartOffset = 1)).bucket('deletes')
+    })
+    expect(outcome).toBe('none')
+  })
+
   test('commits what a follower has flushed in the moment in which its disk failed', () => {
     const outcome = ends((story) => {
       story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
@@ -384,6 +404,30 @@ describe('the partition checker catches', () => {
       'a start beyond the high watermark',
       'P15',
       (story) => story.log(2, (log) => Object.assign(log.append(0, 'a'), { logStartOffset: 1 }))
+    ],
+    [
+      'a deleted segment that the bucket lacks',
+      'O1',
+      (story) => story.committedOne().log(2, (log) => (log.localStart = 1))
+    ],
+    [
+      'an object with a record that is not committed',
+      'O2',
+      (story) =>
+        story
+          .leads(1, 0)
+          .log(1, (log) => log.append(0, 'a'))
+          .bucket('stores')
+    ],
+    [
+      'an object that is deleted before a follower starts after it',
+      'O3',
+      (story) =>
+        story
+          .committedOne()
+          .bucket('stores')
+          .logs([1, 2], (log) => (log.logStartOffset = 1))
+          .bucket('deletes')
     ],
     [
       'flushed records that a restart lost',

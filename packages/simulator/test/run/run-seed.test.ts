@@ -24,6 +24,15 @@ describe('a run with share groups', () => {
   }, 60_000)
 })
 
+describe('a run with a bucket', () => {
+  test('is clean, and uploads, reads and deletes objects', async () => {
+    const { failure, counts, faults } = await runSeed(4, { tier: true })
+    expect(failure).toBeUndefined()
+    expect(faults.get('bucketFails')).toBeGreaterThan(0)
+    expect(['put', 'get', 'delete'].filter((call) => !counts.has(`bucket ${call} done`))).toEqual([])
+  }, 60_000)
+})
+
 describe('the draw', () => {
   test('has each kind of trouble in some seeds and leaves it out in most', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))

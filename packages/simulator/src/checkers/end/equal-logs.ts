@@ -45,7 +45,7 @@ export class EqualLogs implements Checker {
       const log = this.#cluster.node(id).running?.logs.get(partition.topicId, partition.partition)
       if (log !== undefined) logs.push({ id, log })
     }
-    const start = Math.max(...logs.map(({ log }) => log.logStartOffset))
+    const start = Math.max(...logs.map(({ log }) => log.localStartOffset))
     let first: ReadLog | undefined
     for (const { id, log } of logs) {
       const copy = { id, log, records: await readAll(log, start) }

@@ -44,10 +44,10 @@ export class BatchFollower implements PartitionRule {
   }
 
   #append(hosted: HostedLog, from: number): void {
-    const { copy, log, logEnd, logStart } = hosted
+    const { copy, log, logEnd, localStart } = hosted
     // The log began anew beyond its old end.
-    if (logStart > from) copy.batches = []
-    const start = Offset(Math.max(from, logStart))
+    if (localStart > from) copy.batches = leftOut(hosted)
+    const start = Offset(Math.max(from, localStart))
     if (start >= logEnd) return
     const read = log.readCached(start, { maxBytes: Number.MAX_SAFE_INTEGER, upTo: Offset(logEnd), minOneBatch: true })
     if (read === undefined || read.nextOffset !== logEnd) {
@@ -75,6 +75,13 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
+/** A log that begins after the tier counts the batches there as its own: it must know their transactions. */
+function leftOut({ history, logStart, localStart }: HostedLog): Batch[] {
+  return [...history.uploaded.values()]
+    .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)
+    .sort((left, right) => left.baseOffset - right.baseOffset)
+}
+
 /** Drops the batches that are not in the log any more, and returns them. */
 function cut({ copy, logEnd }: HostedLog): readonly Batch[] {
   const { batches } = copy
@@ -88,7 +95,7 @@ function endOf({ copy: { batches }, logStart }: HostedLog): number {
   return last === undefined ? logStart : last.lastOffset + 1
 }
 
-function* batchesIn(records: Buffer): Generator<Batch> {
+export function* batchesIn(records: Buffer): Generator<Batch> {
   for (let at = 0; hasWholeBatch(records, at); at += batchBytesOf(records, at)) {
     yield {
       baseOffset: baseOffsetOf(records, at),

@@ -30,6 +30,9 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
+    // A follower that has fallen behind the files of its leader begins anew after the tier.
+    const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
+    if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`
     throw new Violation('P11', `${whereOf(hosted)} truncated ${gone}`)
   }

@@ -57,6 +57,8 @@ export class Histories {
         exposures: new Map(),
         committed: new Map(),
         copies: new Map(),
+        objects: new Map(),
+        uploaded: new Map(),
         left: new Set(),
         strict: true
       }

@@ -1,5 +1,6 @@
 import type { PartitionLog } from '@gregor/log'
 import type { PartitionImage } from '@gregor/metadata'
+import type { TierObject } from '@gregor/tier/core/object-keys'
 import type { ObservedNode } from '../../types.ts'
 
 /** A record batch, without its records. */
@@ -50,6 +51,10 @@ export interface PartitionHistory {
   /** By base offset: the epoch of the batch that is committed there. */
   readonly committed: Map<number, number>
   readonly copies: Map<number, Copy>
+  /** By key: what the bucket has of it. */
+  readonly objects: Map<string, TierObject>
+  /** By base offset: the batches that the bucket has, or had. */
+  readonly uploaded: Map<number, Batch>
   /** Nodes that were without a replica at some time, so that their next one began anew. */
   readonly left: Set<number>
   /** Neither unclean elections nor acknowledgements before the flush were ever allowed: nothing committed may go. */
@@ -64,6 +69,8 @@ export interface HostedLog {
   readonly log: PartitionLog
   readonly copy: Copy
   logStart: number
+  /** Above `logStart` where the oldest records are only in the bucket. */
+  localStart: number
   highWatermark: number
   flushed: number
   logEnd: number
@@ -78,7 +85,7 @@ export interface HostedLog {
 }
 
 /** Where a log was at the look before. */
-export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
+export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
  * Whether what a node had of a partition may be gone by right: its log was damaged, its log dir failed or the partition moved

@@ -2,7 +2,8 @@ import type { PartitionIndex, TopicId } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 import type { LeadershipEvent } from '@gregor/replication'
-import type { Checker, ObservedCluster, ObservedNode } from '../../types.ts'
+import type { BucketChange, Checker, ObservedCluster, ObservedNode } from '../../types.ts'
+import { segmentOf } from '../segment-objects.ts'
 import { BatchFollower } from './batch-follower.ts'
 import { BatchIdentity } from './batch-identity.ts'
 import { CommittedIsDurable } from './committed-is-durable.ts'
@@ -15,6 +16,7 @@ import { OneLeaderPerEpoch } from './one-leader-per-epoch.ts'
 import { hasMoved, hostedLog, noteCopy, noteExposed, noteLastFlush, positionOf } from './positions.ts'
 import type { PartitionRule } from './rule.ts'
 import { StableOffset } from './stable-offset.ts'
+import { TierSafety } from './tier-safety.ts'
 
 /** A replica that a process has, or will have as soon as its log is open. */
 interface Hosting {
@@ -32,7 +34,7 @@ interface Watched {
   learned: boolean
 }
 
-/** Follows logs, leaderships and the metadata of partitions on all nodes, for the rules P1 to P15. */
+/** Follows logs, leaderships and the metadata of partitions on all nodes, for the rules P1 to P15 and O1 to O3. */
 export class PartitionChecker implements Checker {
   readonly name = 'partitions'
   readonly #histories: Histories
@@ -42,6 +44,7 @@ export class PartitionChecker implements Checker {
   constructor(cluster: ObservedCluster) {
     this.#rules = [
       new LogBounds(),
+      new TierSafety(cluster),
       new EpochCacheOrder(),
       new OneLeaderPerEpoch(),
       new LeaderCompleteness(),
@@ -87,6 +90,16 @@ export class PartitionChecker implements Checker {
     }
   }
 
+  bucketChanged({ key, bytes }: BucketChange): void {
+    const object = segmentOf(key)
+    if (object === undefined) return
+    const history = this.#histories.get(object.partitionKey)!
+    for (const rule of this.#rules) {
+      if (bytes === undefined) rule.deleted?.(history, object)
+      else rule.stored?.(history, object, bytes.subarray(0, object.recordBytes))
+    }
+  }
+
   afterEvent(node: ObservedNode): void {
     const watched = this.#watched.get(node.id)
     if (watched === undefined || node.running === undefined) return
@@ -127,11 +140,11 @@ export class PartitionChecker implements Checker {
   }
 
   #move(hosted: HostedLog): void {
-    const { logStart, highWatermark, flushed, logEnd } = hosted
+    const { logStart, localStart, highWatermark, flushed, logEnd } = hosted
     Object.assign(hosted, positionOf(hosted.log))
     noteCopy(hosted)
     noteExposed(hosted)
-    for (const rule of this.#rules) rule.moved?.(hosted, { logStart, highWatermark, flushed, logEnd })
+    for (const rule of this.#rules) rule.moved?.(hosted, { logStart, localStart, highWatermark, flushed, logEnd })
   }
 
   /** After the logs, so that what they lead is looked at as it is. */

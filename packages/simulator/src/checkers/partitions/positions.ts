@@ -22,15 +22,16 @@ function newCopy({ id, wipes }: ObservedNode): Copy {
 
 export function positionOf(log: PartitionLog): LogPosition {
   const { logStartOffset: logStart, highWatermark, flushedOffset: flushed, logEndOffset: logEnd } = log
-  return { logStart, highWatermark, flushed, logEnd }
+  return { logStart, localStart: log.localStartOffset, highWatermark, flushed, logEnd }
 }
 
-export function hasMoved({ log, logEnd, highWatermark, flushed, logStart }: HostedLog): boolean {
+export function hasMoved({ log, logEnd, highWatermark, flushed, logStart, localStart }: HostedLog): boolean {
   return (
     log.logEndOffset !== logEnd ||
     log.highWatermark !== highWatermark ||
     log.flushedOffset !== flushed ||
-    log.logStartOffset !== logStart
+    log.logStartOffset !== logStart ||
+    log.localStartOffset !== localStart
   )
 }
 

@@ -1,3 +1,4 @@
+import type { TierObject } from '@gregor/tier/core/object-keys'
 import type { HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
 /** One invariant of partitions. Logs are looked at after each event of their node. */
@@ -10,4 +11,7 @@ export interface PartitionRule {
   leads?(hosted: HostedLog): void
   /** The metadata log has another state of the partition than before, seen here for the first time. */
   changed?(history: PartitionHistory): void
+  /** A segment has arrived in the bucket. */
+  stored?(history: PartitionHistory, object: TierObject, records: Buffer): void
+  deleted?(history: PartitionHistory, object: TierObject): void
 }

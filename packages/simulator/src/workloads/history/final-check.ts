@@ -14,9 +14,9 @@ export interface FinalRange {
  * was there with all that clients had been told.
  */
 export function checkFinal(history: PartitionHistory, range: FinalRange): void {
-  const { asked, done } = history.deletions
-  if (range.start < done || range.start > asked) {
-    const told = `deleted up to ${done} for certain, up to ${asked} at most`
+  const { most, done } = history.deletions
+  if (range.start < done || range.start > most) {
+    const told = `deleted up to ${done} for certain, up to ${most} at most`
     throw new Violation('P15', `${history.name} begins at ${range.start} in the end; it was ${told}`)
   }
   checkNothingLost(history, range)

@@ -11,7 +11,11 @@ export class LogHistory {
     this.partitions = topics.flatMap(({ name, partitions }) =>
       Array.from({ length: partitions }, (_, index) => new PartitionHistory(name, index))
     )
-    for (const partition of this.partitions) this.#byName.set(partition.name, partition)
+    const limited = topics.filter(({ configs }) => configs?.['retention.bytes'] !== undefined)
+    for (const partition of this.partitions) {
+      this.#byName.set(partition.name, partition)
+      partition.deletions.hasRetention = limited.some(({ name }) => name === partition.topic)
+    }
   }
 
   partition(topic: string, index: number): PartitionHistory | undefined {

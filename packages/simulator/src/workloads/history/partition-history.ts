@@ -162,7 +162,7 @@ export class PartitionHistory {
    * the batch again when that was not told of the first time.
    */
   #placesLeft({ places, recordCount }: Send): readonly number[] {
-    return places.filter((place) => place + recordCount > this.deletions.asked)
+    return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
   /** A send is in the log no oftener than it may have been appended, and an idempotent one once. */

@@ -101,8 +101,8 @@ export class OffsetAsker {
       if (offset < 0) throw new Violation('B29', `${name}: ${who} is told that the latest offset is ${offset}`)
       return claims.answer(end, { leaderEpoch, claimed: offset, who })
     }
-    if (timestamp === EARLIEST && (offset < 0 || offset > deletions.asked)) {
-      const most = `at most ${deletions.asked} records were deleted`
+    if (timestamp === EARLIEST && (offset < 0 || offset > deletions.most)) {
+      const most = `at most ${deletions.most} records were deleted`
       throw new Violation('P15', `${name}: ${who} is told that the log starts at ${offset}; ${most}`)
     }
   }

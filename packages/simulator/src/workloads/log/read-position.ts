@@ -52,7 +52,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   const { history } = position
   const { errorCode, records, highWatermark, logStartOffset, divergingEpoch } = data
   const where = `${history.name}: ${asked.who}, at offset ${asked.offset} of leader epoch ${asked.leaderEpoch},`
-  if (logStartOffset > history.deletions.asked) {
+  if (logStartOffset > history.deletions.most) {
     throw new Violation(
       'P15',
       `${where} is told that the log starts at ${logStartOffset}, where nobody deleted so much`

@@ -119,7 +119,7 @@ export class RecordDeleter {
     const { errorCode, lowWatermark } = answer
     checkCode('DeleteRecords', errorCode, `${this.client.name}, ${name}`)
     if (errorCode !== ErrorCode.NONE) return false
-    if (lowWatermark < offset || lowWatermark > deletions.asked) {
+    if (lowWatermark < offset || lowWatermark > deletions.most) {
       const range = `asked for ${offset}, and nobody for more than ${deletions.asked}`
       throw new Violation('P15', `${name}: ${this.client.name}, who ${range}, is told of ${lowWatermark}`)
     }

@@ -1,0 +1,70 @@
+import type { MetadataDelta } from '@gregor/metadata'
+import type { TierReport } from '@gregor/tier'
+import { type BucketChange, type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
+import { keyOf } from '../partitions/histories.ts'
+import { coveredFrom, segmentOf } from '../segment-objects.ts'
+import { eventually } from './patience.ts'
+
+/** A leader that stays in the next epoch may hear of it so much later than the first node does. */
+const HANDOVER_MS = 500
+
+/** O4: after healing the bucket has every closed segment from the log start on. O5: it has nothing below the log start. */
+export class TierAtRest implements Checker {
+  readonly name = 'tier at rest'
+  readonly #cluster: ObservedCluster
+  /** By key: how each object that is there has arrived. */
+  readonly #arrivals = new Map<string, BucketChange>()
+  /** By partition: its last leader epoch, and when the first node heard of it. */
+  readonly #leaderships = new Map<string, { readonly epoch: number; readonly sinceMs: number }>()
+
+  constructor(cluster: ObservedCluster) {
+    this.#cluster = cluster
+  }
+
+  applied(_: ObservedNode, { partitions }: MetadataDelta): void {
+    for (const { after } of partitions) {
+      const key = keyOf(after.topicId, after.partition)
+      if (after.leaderEpoch <= (this.#leaderships.get(key)?.epoch ?? -1)) continue
+      this.#leaderships.set(key, { epoch: after.leaderEpoch, sinceMs: this.#cluster.nowMs })
+    }
+  }
+
+  bucketChanged(change: BucketChange): void {
+    if (change.bytes === undefined) this.#arrivals.delete(change.key)
+    else this.#arrivals.set(change.key, change)
+  }
+
+  atEnd(): Promise<void> {
+    return eventually(this.#cluster, async () => {
+      for (const node of this.#cluster.nodes) {
+        for (const report of node.running?.tier?.reports() ?? []) await this.#check(node, report)
+      }
+    })
+  }
+
+  async #check({ id, running }: ObservedNode, { topic, topicId, partition, problems }: TierReport): Promise<void> {
+    const name = `${topic}-${partition}, led by node ${id},`
+    const key = keyOf(topicId, partition)
+    const log = running!.logs.get(topicId, partition)!
+    const problem = problems.find(({ activity }) => activity !== 'read')
+    if (problem !== undefined) throw new Violation('O4', `${name} cannot ${problem.activity}: ${problem.message}`)
+    const closed = (await log.tier.segments())
+      .slice(0, -1)
+      .findLast(({ endOffset }) => endOffset <= log.lastStableOffset)
+    const objects = [...this.#arrivals.keys()].flatMap((one) => segmentOf(one) ?? [])
+    const own = objects.filter(({ partitionKey }) => partitionKey === key)
+    const lacking = coveredFrom(own, log.logStartOffset)
+    if (lacking < Math.max(closed?.endOffset ?? 0, log.localStartOffset))
+      throw new Violation('O4', `${name} has not uploaded offset ${lacking}`)
+    const left = own.find((object) => object.endOffset <= log.logStartOffset && this.#isKnown(object.key, key, id))
+    if (left !== undefined)
+      throw new Violation('O5', `${name} starts at ${log.logStartOffset}, and the bucket still has ${left.key}`)
+  }
+
+  /** What arrives behind the back of a leader is found by its list after 15 minutes, and no run lasts so long. */
+  #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
+    const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
+    const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0
+    return arrivedMs < sinceMs || (nodeId === leaderId && sentMs >= sinceMs + HANDOVER_MS && !isLate)
+  }
+}

@@ -1,0 +1,20 @@
+import { PartitionIndex, TopicId } from '@gregor/base'
+import { parseObject, type TierObject } from '@gregor/tier/core/object-keys'
+import { keyOf } from './partitions/histories.ts'
+
+/** What the key of an object says; undefined = it is no segment. `partitionKey` is that of `keyOf`. */
+export function segmentOf(key: string): (TierObject & { readonly partitionKey: string }) | undefined {
+  const object = parseObject({ key, sizeBytes: Infinity })
+  if (object === undefined) return undefined
+  const [topicId, partition] = key.split('/').slice(-3)
+  return { ...object, partitionKey: keyOf(TopicId(topicId!), PartitionIndex(Number(partition))) }
+}
+
+/** The first offset from `from` on that none of the objects has. */
+export function coveredFrom(objects: Iterable<TierObject>, from: number): number {
+  let end = from
+  for (const { baseOffset, endOffset } of [...objects].sort((left, right) => left.baseOffset - right.baseOffset)) {
+    if (baseOffset <= end) end = Math.max(end, endOffset)
+  }
+  return end
+}
