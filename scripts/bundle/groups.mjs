@@ -26,7 +26,8 @@ export const groups = [
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // What a process needs that starts brokers and is none.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
-  { name: 'operator', test: compiled('cli/(?!program/|index)') },
+  // The library for Parquet stays with the one command that needs it.
+  { name: 'operator', test: compiled('cli/(?!program/|index|commands/export/)') },
   // A node without gRPC, LevelDB and Prometheus. Clusters inside tests need no more, and load it in half the time.
   { name: 'node', test: compiled('server/node/node.js', 'broker/io/kafka-listener', 'rpc/(?:generated|raft-codec)') },
   // Shared by the command and by applications.

@@ -3,6 +3,7 @@ import { nodeFileSystem } from '@gregor/log'
 import type { DumpedFile } from '../commands/log/dumped-file.ts'
 import { CommandError } from '../faults.ts'
 
+export { nodeFileSystem }
 export { run } from './run.ts'
 
 /** Opens a file for reading; throws a CommandError with the reason when that fails. */

@@ -5,6 +5,7 @@ import { addBrokers } from './brokers.ts'
 import { addCompletion } from './completion.ts'
 import { addConfigs } from './configs.ts'
 import { addConsume } from './consume.ts'
+import { addExport } from './export.ts'
 import { addGroups } from './groups.ts'
 import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
@@ -30,6 +31,7 @@ export function addOperatorCommands(program: Command): void {
   addQuorum(program)
   addProduce(program)
   addConsume(program)
+  addExport(program)
   addQueue(program)
   addWhy(program)
   addDoctor(program)

@@ -90,7 +90,7 @@ async function printAll(
   }
 }
 
-function wantedPartitions(
+export function wantedPartitions(
   { partitions }: MetadataResponseTopic,
   topic: string,
   wanted: number | undefined

@@ -1,0 +1,26 @@
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import type { ExportOptions } from '../commands/export/export.ts'
+import type { ClusterOptions } from '../io/run.ts'
+import { clusterCommand, onCluster, wholeNumber } from './shared.ts'
+
+export function addExport(program: Command): void {
+  clusterCommand(program, 'export', 'write the records of a topic to files, from the brokers and from the bucket')
+    .argument('<topic>')
+    .requiredOption('--parquet', 'as Parquet, with the columns partition, offset, timestamp, key, value and headers')
+    .option('-o, --out <folder>', 'where the files go; default: a folder with the name of the topic')
+    .option(
+      '--from <where>',
+      'the first record: an offset, or a time (ISO 8601; UTC without a zone); default: beginning'
+    )
+    .option('--to <where>', 'the first record to leave out: an offset, or a time; default: end')
+    .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
+    .option('--uncommitted', 'also the records of open and aborted transactions')
+    .action((topic: string, options: ClusterOptions & ExportOptions & { readonly out?: string }) =>
+      onCluster(options, async (session) => {
+        const { exportTopic } = await import('../commands/export/export.ts')
+        const { nodeFileSystem: fileSystem } = await import('../io/run-on-file.ts')
+        return exportTopic(session, { topic, fileSystem, folder: resolve(options.out ?? topic) }, options)
+      })
+    )
+}
