@@ -128,6 +128,35 @@ tests:
               description: 'The reason is "waiting-records". More workers do not help.'
               runbook_url: docs/runbooks/queue-stalled.md
 
+  - name: a bucket that fails for a moment raises no alert, one that goes on does with its cause
+    interval: 1m
+    input_series:
+      - series: 'gregor_tier_failure_causes{job="gregor", instance="a:9644", cause="unavailable"}'
+        values: '0 3 3 0x30'
+      - series: 'gregor_tier_failure_causes{job="gregor", instance="a:9644", cause="forbidden"}'
+        values: '2x35'
+      - series: 'gregor_tier_uploads_behind_seconds{job="gregor", instance="a:9644", topic="orders"}'
+        values: '0+60x35'
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: GregorBucketFails
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gregor, cause: forbidden }
+            exp_annotations:
+              summary: 'Tiered storage fails for 2 partitions: forbidden'
+              description: 'Disks fill while uploads fail, and consumers of old records wait. gregor doctor shows the answer of the bucket.'
+              runbook_url: docs/runbooks/bucket-fails.md
+      - eval_time: 29m
+        alertname: GregorUploadsBehind
+      - eval_time: 34m
+        alertname: GregorUploadsBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gregor, topic: orders }
+            exp_annotations:
+              summary: 'Uploads of orders have been behind for 34m 0s'
+              description: 'Brokers keep what the bucket lacks, so their disks fill.'
+              runbook_url: docs/runbooks/uploads-behind.md
+
   - name: dead letters that are written raise no alert, one that is dropped does
     interval: 1m
     input_series:

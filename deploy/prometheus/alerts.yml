@@ -162,6 +162,24 @@ groups:
           description: 'Estimated from the last hour.'
           runbook_url: docs/runbooks/disk-fills.md
 
+      - alert: GregorBucketFails
+        expr: sum by (job, cause) (gregor_tier_failure_causes{job="gregor"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Tiered storage fails for {{ $value }} partitions: {{ $labels.cause }}'
+          description: 'Disks fill while uploads fail, and consumers of old records wait. gregor doctor shows the answer of the bucket.'
+          runbook_url: docs/runbooks/bucket-fails.md
+
+      - alert: GregorUploadsBehind
+        expr: max by (job, topic) (gregor_tier_uploads_behind_seconds{job="gregor"}) > 1800
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Uploads of {{ $labels.topic }} have been behind for {{ $value | humanizeDuration }}'
+          description: 'Brokers keep what the bucket lacks, so their disks fill.'
+          runbook_url: docs/runbooks/uploads-behind.md
+
       - alert: GregorLogDamaged
         expr: >-
           sum by (job, instance) (increase(gregor_log_damaged_batches_total{job="gregor"}[1h]))

@@ -3,6 +3,7 @@ import { choice, dashboard, graph, of, rate, row } from './build.mjs'
 const chosen = 'topic=~"$topic",topic!=""'
 const top = (expression) => `topk(15, ${expression})`
 const byTopic = (metric) => [[top(`sum by (topic) (${rate(metric, chosen)})`), '{{topic}}']]
+const sumByTopic = (metric) => [[top(`sum by (topic) (${of(metric, chosen)})`), '{{topic}}']]
 
 export const topic = dashboard({
   name: 'topic',
@@ -38,11 +39,7 @@ export const topic = dashboard({
       { unit: 'cps' }
     ),
     row('Size'),
-    graph(
-      'Bytes on disks, all replicas',
-      [[top(`sum by (topic) (${of('kafka_log_log_size', chosen)})`), '{{topic}}']],
-      { unit: 'bytes' }
-    ),
+    graph('Bytes on disks, all replicas', sumByTopic('kafka_log_log_size'), { unit: 'bytes' }),
     graph(
       'Records in the log',
       [
@@ -62,7 +59,27 @@ export const topic = dashboard({
         unit: 'bytes'
       }
     ),
-    graph('Segments', [[top(`sum by (topic) (${of('kafka_log_log_numlogsegments', chosen)})`), '{{topic}}']]),
+    graph('Segments', sumByTopic('kafka_log_log_numlogsegments')),
+    row('Tiered storage'),
+    graph('Bytes in the bucket', sumByTopic('kafka_server_brokertopicmetrics_remotelogsizebytes'), { unit: 'bytes' }),
+    graph('Bytes that wait for their upload', sumByTopic('kafka_server_brokertopicmetrics_remotecopylagbytes'), {
+      unit: 'bytes',
+      about: 'Closed segments that the bucket lacks. Brokers keep them on their disks.'
+    }),
+    graph('Uploads', byTopic('kafka_server_brokertopicmetrics_remotecopybytes_total'), { unit: 'Bps' }),
+    graph('Reads from the bucket', byTopic('kafka_server_brokertopicmetrics_remotefetchbytes_total'), { unit: 'Bps' }),
+    graph(
+      'Uploads are behind for',
+      [[top(`max by (topic) (${of('gregor_tier_uploads_behind_seconds', chosen)})`), '{{topic}}']],
+      { unit: 's' }
+    ),
+    graph(
+      'Partitions for which the bucket fails',
+      [[`sum by (cause) (${of('gregor_tier_failure_causes')})`, '{{cause}}']],
+      {
+        about: 'Of all topics.'
+      }
+    ),
     row('Health'),
     graph('Replicas not in sync', [
       [

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { join } from 'node:path'
 import type { Kafka } from 'kafkajs'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { startLoad, type Load } from '../support/load.ts'
 import { type RawClient, rawClient } from '../support/raw-client.ts'
@@ -17,13 +18,16 @@ const topic = 'watched'
 /** Series of clusters where clients show who they are, as in test/cluster/tls.test.ts, or are limited. */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 
+let bucket: ForbiddenBucket
 let cluster: TestCluster
 let prometheus: TestPrometheus
 let load: Load
 let clients: readonly RawClient[] = []
 beforeAll(async () => {
+  bucket = await startForbiddenBucket()
   cluster = await startTestCluster({
     settings: {
+      ...bucket.settings,
       'default.replication.factor': '3',
       'min.insync.replicas': '2',
       'offsets.topic.replication.factor': '3',
@@ -37,6 +41,8 @@ beforeAll(async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   await withAdmin(kafka, async (admin) => {
     await admin.createTopics({ topics: [{ topic, numPartitions: 6, replicationFactor: 3 }] })
+    const configEntries = [{ name: 'remote.storage.enable', value: 'true' }]
+    await admin.createTopics({ topics: [{ topic: 'tiered', numPartitions: 1, configEntries }] })
   })
   prometheus = await startPrometheus(cluster.layout)
   load = startLoad(kafka, cluster.layout, topic)
@@ -50,6 +56,7 @@ afterAll(async () => {
   await load?.stop()
   await prometheus?.dispose()
   await cluster?.dispose()
+  bucket?.close()
 }, 60_000)
 
 async function oneTransaction(kafka: Kafka): Promise<void> {
@@ -190,6 +197,17 @@ test('a queue without workers raises an alert when its records get old, also aft
     (await prometheus.alerts()).flatMap(({ name, labels }) => (name === 'GregorQueueExpires' ? labels['group'] : []))
   await until('the alert is raised', async () => (await raised()).length > 0)
   expect(await raised()).toEqual(['idle'])
+})
+
+test('a bucket that fails raises an alert that names the cause', async () => {
+  const producer = kafkaClient(cluster.bootstrap).producer()
+  await producer.connect()
+  await producer.send({ topic: 'tiered', messages: [{ value: 'to keep' }] })
+  await producer.disconnect()
+  const raised = async () =>
+    (await prometheus.alerts()).flatMap(({ name, labels }) => (name === 'GregorBucketFails' ? labels['cause'] : []))
+  await until('the alert is raised', async () => (await raised()).length > 0)
+  expect(await raised()).toEqual(['forbidden'])
 })
 
 describe('when a broker is killed', () => {

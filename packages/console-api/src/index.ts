@@ -29,3 +29,4 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...transactionsRoutes,
   ...accessRoutes
 ]
+export { tierVitals } from './vitals/tier-vitals.ts'

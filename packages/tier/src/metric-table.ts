@@ -14,6 +14,13 @@ const gauge = (name: string, help: string): MetricDefinition => ({
   labels
 })
 
+const percent = (name: string, help: string): MetricDefinition => ({
+  name: `kafka_log_remote_remotelogmanager_${name}`,
+  type: 'gauge',
+  help: `${help} Only partitions with that limit have a series, up to metrics.partitions.max.`,
+  labels: ['topic', 'partition']
+})
+
 /** The metrics of tiered storage, from the leaders of partitions. Those that Kafka has too are named as by its usual JMX exporter rules. */
 export const tierMetrics = defineMetrics({
   copyBytes: counter('remotecopybytes', 'Bytes of records that were uploaded to the bucket.'),
@@ -40,5 +47,19 @@ export const tierMetrics = defineMetrics({
     help: 'Partitions whose last list, upload, delete or read in the bucket has failed.',
     labels: ['activity']
   },
+  causes: {
+    name: 'gregor_tier_failure_causes',
+    type: 'gauge',
+    help: 'The same partitions by cause: unavailable, forbidden, full, no-bucket, missing or other.',
+    labels: ['cause']
+  },
+  behindSeconds: {
+    name: 'gregor_tier_uploads_behind_seconds',
+    type: 'gauge',
+    help: 'For how long a partition of the topic has had closed segments that wait for their upload, without a break.',
+    labels
+  },
+  retentionPercent: percent('retentionsizeinpercent', 'The size in both tiers, in percent of retention.bytes.'),
+  localRetentionPercent: percent('localretentionsizeinpercent', 'The local size, in percent of local.retention.bytes.'),
   cacheBytes: { name: 'gregor_tier_cache_bytes', type: 'gauge', help: 'Bytes from the bucket in the cache on disk.' }
 })

@@ -1,6 +1,6 @@
-import { type Counter, groupBy, type Metrics } from '@gregor/base'
+import { type Counter, groupBy, type MetricDefinition, type Metrics } from '@gregor/base'
 import { tierMetrics } from './metric-table.ts'
-import type { TierReport } from './reports.ts'
+import type { TierCause, TierReport } from './reports.ts'
 
 const COUNTERS = [
   'copyBytes',
@@ -21,6 +21,15 @@ const GAUGES = {
 } satisfies Record<string, (report: TierReport) => number>
 const GAUGE_NAMES = Object.keys(GAUGES) as (keyof typeof GAUGES)[]
 
+const CAUSES: readonly TierCause[] = ['unavailable', 'forbidden', 'full', 'no-bucket', 'missing', 'other']
+
+interface Moment {
+  readonly cacheBytes: number
+  readonly nowMs: number
+  /** How many partitions may have series of their own. */
+  readonly partitionsMax: number
+}
+
 type TopicCounters = Readonly<Record<(typeof COUNTERS)[number], Counter>>
 
 /** A topic has series while this broker leads one of its partitions. */
@@ -28,6 +37,7 @@ export class TierMeters {
   readonly fetchRequests: Counter
   readonly #metrics: Metrics
   readonly #topics = new Map<string, TopicCounters>()
+  #partitionSeries: readonly { readonly metric: MetricDefinition; readonly labels: Record<string, string> }[] = []
 
   constructor(metrics: Metrics) {
     this.#metrics = metrics
@@ -45,26 +55,54 @@ export class TierMeters {
   }
 
   /** Sets the gauges. */
-  measure(reports: readonly TierReport[], cacheBytes: number): void {
+  measure(reports: readonly TierReport[], { cacheBytes, nowMs, partitionsMax }: Moment): void {
     const metrics = this.#metrics
     const byTopic = groupBy(reports, ({ topic }) => topic)
     for (const topic of this.#topics.keys()) {
       if (byTopic.has(topic)) continue
       this.#topics.delete(topic)
-      for (const name of [...COUNTERS, ...GAUGE_NAMES]) metrics.remove(tierMetrics[name], { topic })
+      for (const name of [...COUNTERS, ...GAUGE_NAMES, 'behindSeconds' as const])
+        metrics.remove(tierMetrics[name], { topic })
     }
     for (const [topic, ofTopic] of byTopic) {
       this.of(topic)
       for (const name of GAUGE_NAMES) {
         metrics.gauge(tierMetrics[name], { topic }).set(ofTopic.reduce((sum, report) => sum + GAUGES[name](report), 0))
       }
+      const sinceMs = ofTopic.reduce((first, { toUpload }) => Math.min(first, toUpload.sinceMs ?? first), nowMs)
+      metrics.gauge(tierMetrics.behindSeconds, { topic }).set((nowMs - sinceMs) / 1000)
     }
+    metrics.gauge(tierMetrics.cacheBytes).set(cacheBytes)
+    this.#measureProblems(reports)
+    this.#measureRetention(reports, partitionsMax)
+  }
+
+  #measureProblems(reports: readonly TierReport[]): void {
+    const metrics = this.#metrics
     const problems = reports.flatMap((report) => report.problems)
     for (const activity of ['list', 'upload', 'delete', 'read']) {
       metrics
         .gauge(tierMetrics.failing, { activity })
         .set(problems.filter((problem) => problem.activity === activity).length)
     }
-    metrics.gauge(tierMetrics.cacheBytes).set(cacheBytes)
+    for (const cause of CAUSES) {
+      const hit = reports.filter((report) => report.problems.some((problem) => problem.cause === cause))
+      metrics.gauge(tierMetrics.causes, { cause }).set(hit.length)
+    }
+  }
+
+  #measureRetention(reports: readonly TierReport[], partitionsMax: number): void {
+    for (const { metric, labels } of this.#partitionSeries) this.#metrics.remove(metric, labels)
+    const limited = reports.filter(({ retentionUsed: { total, local } }) => (total ?? local) !== undefined)
+    const series = limited.slice(0, partitionsMax).flatMap(({ topic, partition, retentionUsed: { total, local } }) => {
+      const labels = { topic, partition: String(partition) }
+      const both = [
+        { metric: tierMetrics.retentionPercent, labels, part: total },
+        { metric: tierMetrics.localRetentionPercent, labels, part: local }
+      ]
+      return both.filter(({ part }) => part !== undefined)
+    })
+    for (const { metric, labels, part } of series) this.#metrics.gauge(metric, labels).set(Math.floor(100 * part!))
+    this.#partitionSeries = series
   }
 }

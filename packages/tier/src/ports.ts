@@ -5,6 +5,7 @@ import type { Bucket } from './bucket.ts'
 
 export type TierSettings = Pick<
   BrokerConfigValues,
+  | 'metrics.partitions.max'
   | 'remote.log.manager.task.interval.ms'
   | 'remote.log.manager.copy.max.bytes.per.second'
   | 'remote.log.manager.fetch.max.bytes.per.second'

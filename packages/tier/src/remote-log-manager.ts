@@ -19,7 +19,7 @@ export class RemoteLogManager {
 
   constructor(ports: TierPorts, settings: TierSettings) {
     this.#services = new TierServices(ports, settings)
-    ports.metrics.onScrape(() => this.#services.meters.measure(this.reports(), this.#services.chunks.bytes))
+    ports.metrics.onScrape(() => this.#measure())
     this.#tickLater()
   }
 
@@ -62,6 +62,12 @@ export class RemoteLogManager {
       this.#led.get(log) ?? new TieredPartition(this.#services, log, (problem) => this.#tell(log, problem))
     this.#led.set(log, partition)
     return partition
+  }
+
+  #measure(): void {
+    const { meters, chunks, ports, settings } = this.#services
+    const partitionsMax = settings['metrics.partitions.max']
+    meters.measure(this.reports(), { cacheBytes: chunks.bytes, nowMs: ports.clock.wallMs(), partitionsMax })
   }
 
   #tickLater(): void {

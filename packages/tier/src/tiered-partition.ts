@@ -1,11 +1,12 @@
 import { asError, Offset } from '@gregor/base'
-import { isTiered, type LocalSegment, type PartitionLog } from '@gregor/log'
+import { isTiered, localRetention, type LocalSegment, type PartitionLog } from '@gregor/log'
 import { LATE_UPLOAD_MS } from './bucket.ts'
+import { BucketError } from './bucket.ts'
 import { Catalog } from './catalog.ts'
-import { nextUpload, onlyLocal, retainedFrom, type TwoTiers } from './core/tier-rules.ts'
+import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
 import { expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
 import { ColdReader, missingRecords } from './read/cold-reader.ts'
-import type { Activity, TierProblem, TierReport } from './reports.ts'
+import type { Activity, TierProblem, TierReport, UploadHold } from './reports.ts'
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
 
@@ -25,6 +26,7 @@ export class TieredPartition {
   /** When the bucket may have objects that the catalog lacks, by the monotonic clock. */
   #listAgainMs: number[] = []
   #uploadedMs: number | undefined
+  #behindSinceMs: number | undefined
 
   /** `onProblem` is called when an activity has failed, or works again. */
   constructor(services: TierServices, log: PartitionLog, onProblem: (problem: TierProblem | undefined) => void) {
@@ -51,6 +53,8 @@ export class TieredPartition {
   tick(): void {
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
+    // The backlog grows while a slow bucket holds up the round. A log that fails says so itself.
+    else this.#lookAtSegments().catch(() => {})
   }
 
   close(): void {
@@ -61,10 +65,13 @@ export class TieredPartition {
     const { log } = this
     const catalog = this.#catalog
     const { logStartOffset, localStartOffset, logEndOffset } = log
-    const tierEndOffset = catalog.isListed ? catalog.endOffset : Math.max(log.tierEndOffset, localStartOffset)
-    const waiting = onlyLocal({ segments: this.#segments, tierEndOffset }).filter(({ isClosed }) => isClosed)
+    const tierEndOffset = this.#tierEndOffset
+    const local = onlyLocal({ segments: this.#segments, tierEndOffset })
+    const waiting = local.filter(({ isClosed }) => isClosed)
     const useless = catalog.isListed ? uselessObjects(this.#expiring) : []
     const sum = (sizes: readonly number[]): number => sizes.reduce((total, bytes) => total + bytes, 0)
+    const remoteBytes = sum(catalog.chain.map(({ object }) => object.recordBytes))
+    const partOf = (bytes: number, limit: number): number | undefined => (limit > 0 ? bytes / limit : undefined)
     return {
       ...log.identity,
       logStartOffset,
@@ -72,14 +79,41 @@ export class TieredPartition {
       tierEndOffset,
       logEndOffset,
       localBytes: log.sizeBytes,
-      remote: catalog.isListed
-        ? { objects: catalog.chain.length, bytes: sum(catalog.chain.map(({ object }) => object.recordBytes)) }
-        : undefined,
-      toUpload: { segments: waiting.length, bytes: sum(waiting.map(({ sizeBytes }) => sizeBytes)) },
+      // A log that never had a record is not listed.
+      remote:
+        catalog.isListed || logEndOffset === 0 ? { objects: catalog.chain.length, bytes: remoteBytes } : undefined,
+      toUpload: {
+        segments: waiting.length,
+        bytes: sum(waiting.map(({ sizeBytes }) => sizeBytes)),
+        hold: this.#hold,
+        sinceMs: this.#behindSinceMs
+      },
       toDelete: { segments: useless.length, bytes: sum(useless.map(({ recordBytes }) => recordBytes)) },
+      retentionUsed: {
+        total: partOf(remoteBytes + sum(local.map(({ sizeBytes }) => sizeBytes)), log.config['retention.bytes']),
+        local: partOf(log.sizeBytes, localRetention(log.config)['retention.bytes'])
+      },
       uploadedMs: this.#uploadedMs,
       problems: [...this.#problems.values()]
     }
+  }
+
+  get #tierEndOffset(): number {
+    const { log } = this
+    return this.#catalog.isListed ? this.#catalog.endOffset : Math.max(log.tierEndOffset, log.localStartOffset)
+  }
+
+  get #hold(): UploadHold | undefined {
+    const { config, lastStableOffset } = this.log
+    const nowMs = this.#services.ports.clock.wallMs()
+    return uploadHold({ config, segments: this.#segments, tierEndOffset: this.#tierEndOffset, nowMs }, lastStableOffset)
+  }
+
+  async #lookAtSegments(): Promise<void> {
+    this.#segments = await this.log.tier.segments()
+    const hold = this.#hold
+    if (hold === 'due' || hold === 'uncommitted') this.#behindSinceMs ??= this.#services.ports.clock.wallMs()
+    else this.#behindSinceMs = undefined
   }
 
   get #expiring(): Parameters<typeof expireObjects>[0] {
@@ -119,8 +153,9 @@ export class TieredPartition {
   #note(activity: Activity, error: Error | undefined): void {
     const before = this.#problems.get(activity)
     if (error === undefined) return void (this.#problems.delete(activity) && this.#onProblem(undefined))
-    const problem = {
+    const problem: TierProblem = {
       activity,
+      cause: error instanceof BucketError && error.fault !== 'exists' ? error.fault : 'other',
       message: error.message,
       sinceMs: before?.sinceMs ?? this.#services.ports.clock.wallMs()
     }
@@ -133,7 +168,7 @@ export class TieredPartition {
     const { log } = this
     const catalog = this.#catalog
     if (this.#isOver) return false
-    this.#segments = await log.tier.segments()
+    await this.#lookAtSegments()
     if (log.logEndOffset === 0) return false
     const nowMs = this.#services.ports.clock.monotonicMs()
     const hasGap = (): boolean => catalog.endOffset < log.localStartOffset
@@ -143,7 +178,7 @@ export class TieredPartition {
     }
     if (hasGap()) await skipDeleted(this.#expiring)
     this.#tellEnd()
-    if (hasGap()) throw new Error(missingRecords(log, catalog, catalog.endOffset))
+    if (hasGap()) throw new BucketError('missing', missingRecords(log, catalog, catalog.endOffset))
     return true
   }
 
@@ -159,7 +194,7 @@ export class TieredPartition {
 
   async #look(): Promise<TwoTiers> {
     const { log } = this
-    this.#segments = await log.tier.segments()
+    await this.#lookAtSegments()
     const tierEndOffset = this.#catalog.endOffset
     const chain = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
     return {

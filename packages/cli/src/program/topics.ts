@@ -18,7 +18,7 @@ export function addTopics(program: Command): void {
   clusterCommand(
     topics,
     'describe',
-    'show leader, replicas, ISR and ELR of each partition, and the configs that are set'
+    'show leader, replicas, ISR and ELR of each partition, the configs that are set, and what a tiered topic has in the bucket'
   )
     .argument('<topic...>')
     .action((names: readonly string[], options: ClusterOptions) =>

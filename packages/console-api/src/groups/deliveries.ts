@@ -8,8 +8,9 @@ import {
   reportsUrl
 } from '@gregor/cli/commands/why/share-reports'
 import { partitionFindings, recordSentences } from '@gregor/cli/commands/why/share-sentences'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, rights } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
+import { askHere } from '../ask-here.ts'
 import { Fields } from '../fields.ts'
 import type { DeliveriesAnswer, RecordStory, ShareGroupFacts } from './answers.ts'
 
@@ -18,12 +19,8 @@ type Asking = Pick<HttpRequest, 'node' | 'caller'>
 export const noReports: GroupReports = { partitions: [], missing: [] }
 
 /** What the leaders know. */
-export async function reportsOf({ node, caller }: Asking, question: ReportQuestion): Promise<GroupReports> {
-  const { status, body } = await caller.askBroker(node.nodeId, { method: 'GET', url: reportsUrl(question) })
-  const answer: unknown = JSON.parse(body.toString())
-  if (status !== 200) throw new HttpError(status, (answer as { readonly message: string }).message)
-  return answer as GroupReports
-}
+export const reportsOf = (asking: Asking, question: ReportQuestion): Promise<GroupReports> =>
+  askHere<GroupReports>(asking, reportsUrl(question))
 
 export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesAnswer> {
   const query = Fields.ofQuery(request)

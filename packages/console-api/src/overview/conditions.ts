@@ -38,6 +38,10 @@ export const conditions = {
   'fetch-fails': critical('Stop this broker with SIGTERM, so that other replicas lead.', { forMs: 4 * minuteMs }),
   'broker-down': critical('Start it if its process has ended. Its log tells why it ended.'),
   'broker-fenced': critical('Start it. If it runs, check the network between it and the active controller.'),
+  'bucket-fails': warning('Brokers keep the records and try again. Mend it before their disks are full.', {
+    forMs: 10_000
+  }),
+  'uploads-behind': warning('Brokers keep the records meanwhile, so watch their disks.'),
   'queue-expires': warning('Raise `retention.ms` of its topics, and start more workers.'),
   'dead-letters-dropped': warning('The log of the broker names the group, and says what to set.'),
   'queue-stalled': warning('`gregor why --group GROUP` says what its records wait for.', { forMs: minuteMs }),

@@ -11,6 +11,7 @@ import { checkDisks } from './check-disks.ts'
 import { checkPartitions } from './check-partitions.ts'
 import { checkQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
+import { checkTier } from './check-tier.ts'
 import { checkVitals } from './check-vitals.ts'
 import { checkClients } from './client-watch.ts'
 import { unknown, type Verdict } from './conditions.ts'
@@ -31,12 +32,14 @@ export async function overview({ node, caller }: HttpRequest, local: LocalNode):
     isGone: (id) => image.brokers.get(BrokerId(id))?.fenced ?? true
   })
   const lacking = caller.lacks(rights.cluster.describe)
+  const vitals = lacking === undefined ? survey.vitals : []
   const verdicts = [
     survey.quorum.leader === null
       ? unknown('Partitions', 'Their state may be out of date', ofPartitions.findings)
       : ofPartitions,
     ...checkCluster(survey, node.nodeId, lacking),
-    checkQueues(lacking === undefined ? survey.vitals : [], (group) => caller.may(rights.group.describe, group)),
+    checkQueues(vitals, (group) => caller.may(rights.group.describe, group)),
+    checkTier(vitals, node.clock.wallMs(), (topic) => caller.may(rights.topic.describe, topic)),
     ...ofClients
   ]
   return {

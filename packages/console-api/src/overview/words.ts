@@ -17,3 +17,6 @@ export function roughly(ms: number): string {
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`
   return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : counted(Math.round(ms / 86_400_000), 'day')
 }
+
+/** With a full stop, and a capital unless it begins with a URL. */
+export const sentence = (words: string): string => `${words.replace(/^(?!https?:)./, (first) => first.toUpperCase())}.`

@@ -34,7 +34,16 @@ export interface TopicFiguresList {
   readonly denied: { readonly bytes?: string | undefined }
 }
 
+export interface TopicTier {
+  /** Of one replica. Null unless all leaders have told them. */
+  readonly sizes: { readonly remoteBytes: number | null; readonly toUploadBytes: number } | null
+  /** Each with its cause, and what to do. */
+  readonly troubles: readonly string[]
+  readonly denied?: string
+}
+
 export interface TopicSummary extends TopicRow {
+  readonly isTiered: boolean
   /** Null without the right to see configs. */
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
   /** For how long after a deletion it could come back from the bucket; 0 = not at all. */
@@ -68,5 +77,7 @@ export interface PartitionExplanation {
   readonly acksAll: { readonly accepted: boolean; readonly text: string }
   readonly replicas: readonly { readonly broker: number; readonly role: string; readonly note: string | null }[]
   readonly move: string | null
+  /** Sentences on the bucket. */
+  readonly tier: readonly string[]
   readonly todo: readonly string[]
 }

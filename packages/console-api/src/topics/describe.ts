@@ -64,6 +64,7 @@ export function describeTopic(request: HttpRequest): TopicSummary {
   const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
   return {
     ...rowMaker(request)(topic),
+    isTiered: config['remote.storage.enable'],
     keeps: lacks('describeConfigs') === undefined ? keeps : null,
     undeleteMs: config['remote.storage.enable'] ? values['gregor.tier.undelete.ms'] : 0,
     denied: { read: lacks('read'), write: lacks('write'), grow: lacks('alter'), delete: lacks('delete') }
@@ -97,6 +98,6 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
 
 export async function explain({ session, param }: HttpRequest): Promise<PartitionExplanation> {
   const { json } = await explainPartition(session, `${param('topic')}-${param('partition')}`)
-  const { acksAll, replicas, todo, move } = json
-  return { acksAll, replicas, todo, move: move && `It ${wayText(move)}.` }
+  const { acksAll, replicas, todo, move, tier } = json
+  return { acksAll, replicas, todo, tier: tier?.sentences ?? [], move: move && `It ${wayText(move)}.` }
 }

@@ -3,6 +3,7 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import { create, grow, remove, trim } from './change.ts'
 import { describePartitions, describeTopic, explain, listTopics, visibleTopics } from './describe.ts'
 import { topicFigures } from './figures.ts'
+import { describeTier } from './tier.ts'
 import { topicOf } from './topic-of.ts'
 
 const topics = '/console/api/topics'
@@ -44,6 +45,13 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     doc: 'Tells size, rate, last write and groups of a topic.',
     right: 'Describe on the topic and each group, and on the cluster for the size',
     handle: async (request) => json(await topicFigures(request, [topicOf(request, rights.topic.describe)]))
+  },
+  {
+    method: 'GET',
+    path: `${topic}/tier`,
+    doc: 'Tells what a tiered topic has on brokers and in the bucket, and what fails.',
+    right: 'Describe on the topic and on the cluster',
+    handle: async (request) => json(await describeTier(request))
   },
   {
     method: 'GET',

@@ -1,5 +1,6 @@
 import type { PartitionImage } from '@gregor/metadata'
 import type { BrokerDir, BrokerMemoryUse } from '../brokers/answers.ts'
+import type { TierVitals } from './tier-vitals.ts'
 
 /** Series of amounts for each second. */
 export type RateName =
@@ -58,6 +59,8 @@ export interface Vitals {
   readonly stalls?: readonly QueueStall[]
   /** Of the share groups that it coordinates: the age of the oldest open record, as a part of retention.ms. */
   readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
+  /** Versions without tiered storage leave it out. */
+  readonly tier?: TierVitals
   readonly history: History
 }
 

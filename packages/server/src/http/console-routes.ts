@@ -1,4 +1,4 @@
-import { consoleRoutes, type LocalNode, type Vitals } from '@gregor/console-api'
+import { consoleRoutes, type LocalNode, tierVitals, type Vitals } from '@gregor/console-api'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import type { Route } from '@gregor/http'
@@ -7,6 +7,7 @@ import { replicationMetrics } from '@gregor/replication'
 import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from '../metrics/process-metrics.ts'
+import { leaderTiers } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
 
 export const routes = (wiring: Wiring): readonly Route[] => consoleRoutes(localNode(wiring))
@@ -22,7 +23,7 @@ function localNode(wiring: Wiring): LocalNode {
 
 async function vitalsOf(wiring: Wiring): Promise<Vitals> {
   const { nodeId, version, clock, config, memory } = wiring.http()
-  const { logs, controller, shortages } = wiring.running()
+  const { logs, controller, shortages, tier } = wiring.running()
   const recorder = wiring.recorder()
   recorder.watch()
   const { family } = recorder.metrics
@@ -61,6 +62,7 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
         partitions > 0 ? { group, topic, reason, partitions } : []
       ),
     retentionUsed: family(groupCoordinatorMetrics.retentionUsed).values(),
+    tier: tierVitals(leaderTiers(wiring), tier?.claimProblem),
     history: recorder.lastHour.read()
   }
 }

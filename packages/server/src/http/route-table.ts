@@ -7,6 +7,7 @@ import { routes as recoveryRoutes } from './recovery-routes.ts'
 import { routes as registryRoutes } from './registry-routes.ts'
 import { routes as restRoutes } from './rest-routes.ts'
 import { routes as shareRoutes } from './share-routes.ts'
+import { routes as tierRoutes } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
 
 /** A part of the reference page. */
@@ -27,7 +28,7 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
     {
       title: 'Records, topics and groups',
       introduction: 'The [guide to HTTP](../http.md) has examples.',
-      routes: [...restRoutes(wiring), ...shareRoutes(wiring), ...recoveryRoutes(wiring)]
+      routes: [...restRoutes(wiring), ...shareRoutes(wiring), ...tierRoutes(wiring), ...recoveryRoutes(wiring)]
     },
     {
       title: 'Schema registry',

@@ -6,12 +6,11 @@ import {
   reportsUrl
 } from '@gregor/cli/commands/why/share-reports'
 import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
-import type { TopicImage } from '@gregor/metadata'
 import type { ShareReports } from '@gregor/share'
+import { askEach, leadersIn, numberIn, partitionsIn, topicsIn } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
 
 const localPath = `${reportsPath}/local`
-const timeoutMs = 3000
 const right = 'Describe on the group and the topic'
 
 export const routes = (wiring: Wiring): readonly Route[] => [
@@ -34,38 +33,22 @@ export const routes = (wiring: Wiring): readonly Route[] => [
 
 /** Fails unless the caller may see what is asked for. */
 function questionOf({ query, caller }: HttpRequest): ReportQuestion {
-  const number = (name: string, needs: string): number | undefined => {
-    const text = query.get(name)
-    if (text === null) return undefined
-    if (/^\d{1,15}$/.test(text) && query.has(needs)) return Number(text)
-    throw new HttpError(400, `${name} must be a whole number from 0, and needs ${needs}.`)
-  }
   const group = query.get('group')
   const topic = query.get('topic') ?? undefined
   if (group === null) throw new HttpError(400, `The group is missing: ${reportsPath}?group=NAME`)
   caller.require(rights.group.describe, group)
   if (topic !== undefined) caller.require(rights.topic.describe, topic)
-  return { group, topic, partition: number('partition', 'topic'), offset: number('offset', 'partition') }
+  return {
+    group,
+    topic,
+    partition: numberIn({ query }, 'partition', 'topic'),
+    offset: numberIn({ query }, 'offset', 'partition')
+  }
 }
 
-async function gather({ node, caller, signal }: HttpRequest, question: ReportQuestion): Promise<GroupReports> {
-  const leaders = new Set(
-    topicsIn(node, question).flatMap((topic) => partitionsIn(topic, question).map(({ leader }) => leader))
-  )
+async function gather(request: HttpRequest, question: ReportQuestion): Promise<GroupReports> {
   const url = reportsUrl(question).replace(reportsPath, localPath)
-  const missing: string[] = []
-  const ask = async (leader: number): Promise<LeaderReport[]> => {
-    try {
-      const { status, body } = await caller.askBroker(leader, { method: 'GET', url, timeoutMs, signal })
-      if (status === 200) return JSON.parse(body.toString()) as LeaderReport[]
-      missing.push(`Broker ${leader} answers with HTTP status ${status}.`)
-    } catch (error) {
-      if (!(error instanceof HttpError)) throw error
-      missing.push(error.message)
-    }
-    return []
-  }
-  const answers = await Promise.all([...leaders].filter((leader) => leader >= 0).map(ask))
+  const { answers, missing } = await askEach<LeaderReport[]>(request, leadersIn(request.node, question), url)
   return { partitions: answers.flat(), missing }
 }
 
@@ -79,10 +62,3 @@ function reportsHere({ node, caller }: HttpRequest, question: ReportQuestion, sh
     return reports.map((report) => ({ ...report, topic: topic.name, ...here }))
   })
 }
-
-function topicsIn({ metadata: { image } }: HttpRequest['node'], { topic }: ReportQuestion): TopicImage[] {
-  return topic === undefined ? [...image.topics.values()] : [image.topicByName(topic) ?? []].flat()
-}
-
-const partitionsIn = ({ partitions }: TopicImage, { partition }: ReportQuestion): TopicImage['partitions'] =>
-  partition === undefined ? partitions : partitions.slice(partition, partition + 1)

@@ -1,5 +1,6 @@
 import { Offset, TimestampMs } from '@gregor/base'
 import { countDeletable, type LocalSegment, localRetention, type LogConfig } from '@gregor/log'
+import type { UploadHold } from '../reports.ts'
 import type { Link } from './chain.ts'
 
 /** A log over both tiers. */
@@ -50,11 +51,17 @@ export const timeOf = ({ maxTimestampMs, createdMs }: LocalSegment): TimestampMs
 
 /** The segment to upload now. All its records are committed, and no transaction among them is open. */
 export function nextUpload(log: TwoTiers, lastStableOffset: number): LocalSegment | undefined {
+  const isDue = uploadHold(log, lastStableOffset) === 'due'
+  return isDue ? log.segments.find(({ endOffset }) => endOffset > log.tierEndOffset) : undefined
+}
+
+/** Undefined = the tier has all closed segments. */
+export function uploadHold(log: Omit<TwoTiers, 'chain'>, lastStableOffset: number): UploadHold | undefined {
   const { config, segments, tierEndOffset, nowMs } = log
   const at = segments.findIndex(({ endOffset }) => endOffset > tierEndOffset)
   const segment = segments[at]
-  if (config['remote.log.copy.disable'] || segment?.isClosed !== true || segment.endOffset > lastStableOffset)
-    return undefined
+  if (segment?.isClosed !== true) return undefined
+  if (config['remote.log.copy.disable']) return 'copy-disabled'
   const lagOf = (unit: 'ms' | 'bytes'): number => {
     const own = config[`remote.copy.lag.${unit}`]
     const lag = own >= 0 ? own : localRetention(config)[`retention.${unit}`]
@@ -63,5 +70,6 @@ export function nextUpload(log: TwoTiers, lastStableOffset: number): LocalSegmen
   // A record that is dated in the future must not keep its segment from the tier (KAFKA-20609).
   const ageMs = Math.max(0, nowMs - (timeOf(segment) > nowMs ? segment.createdMs : timeOf(segment)))
   const newerBytes = segments.slice(at + 1).reduce((bytes, { sizeBytes }) => bytes + sizeBytes, 0)
-  return ageMs >= lagOf('ms') || newerBytes >= lagOf('bytes') ? segment : undefined
+  if (ageMs < lagOf('ms') && newerBytes < lagOf('bytes')) return 'copy-lag'
+  return segment.endOffset > lastStableOffset ? 'uncommitted' : 'due'
 }

@@ -20,6 +20,7 @@ import { checkPartitions, type ExaminedPartition } from './check-partitions.ts'
 import { examineQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
 import { checkSecurity } from './check-security.ts'
+import { examineTier } from './check-tier.ts'
 import type { Check } from './finding.ts'
 
 /** `gregor doctor`. */
@@ -37,6 +38,7 @@ export async function examine(session: Session): Promise<Report> {
     checkDisks(facts),
     checkReadiness(facts),
     ...(await examineQueues(session)),
+    ...(await examineTier(session, facts)),
     ...checkCertificates(facts),
     ...checkSecurity(facts)
   ]

@@ -6,12 +6,16 @@ import { type MoveProgress, progressOf } from '../moves/copies.ts'
 import { moveText } from '../moves/move-text.ts'
 import { requiredReplicas } from '../moves/moves.ts'
 import { movingPartitions } from '../moves/moving-partitions.ts'
+import { isTieredBy, type TierReports, tierReports } from '../tier/tier-reports.ts'
+import { sizesText } from '../tier/tier-text.ts'
 import { type TopicState, topicStates } from './partitions.ts'
 
 type DescribedTopic = TopicState & {
   readonly configs: readonly ConfigEntry[]
   /** Of its partitions. */
   readonly moves: readonly MoveProgress[]
+  /** Null unless it is tiered. */
+  readonly tier: TierReports | null
 }
 
 /** `gregor topics describe TOPIC...`. */
@@ -24,10 +28,14 @@ export async function describeTopics(session: Session, names: readonly string[])
     unique.map((name) => ({ kind: 'topic', name }))
   )
   const moving = await progressOf(session, await movingPartitions(cluster, unique))
+  const tiers = new Map<string, TierReports>()
+  for (const topic of unique)
+    if (isTieredBy(configs.get(`topic ${topic}`)!)) tiers.set(topic, await tierReports(session, { topic }))
   const topics = states.map((state) => ({
     ...state,
     moves: moving.filter(({ topic }) => topic === state.name),
-    configs: configs.get(`topic ${state.name}`)!.filter(({ source }) => source === 'topic')
+    configs: configs.get(`topic ${state.name}`)!.filter(({ source }) => source === 'topic'),
+    tier: tiers.get(state.name) ?? null
   }))
   return { json: { topics }, text: topics.map(topicText).join('\n\n') }
 }
@@ -38,8 +46,9 @@ function topicText(topic: DescribedTopic): string {
   const replicas = requiredReplicas(first?.replicas ?? [], move)
   const moves = topic.moves.map((moving) => `\n${moveText(moving)}`).join('')
   const configs = topic.configs.map(({ name, value }) => `${name}=${printable(value ?? '(hidden)')}`).join(' ')
+  const tier = topic.tier === null ? '' : `\ntiered: ${sizesText(topic.tier, topic.partitions.length)}`
   return `${topic.name} (id ${topic.id}), ${count(topic.partitions.length, 'partition')}, ${count(replicas, 'replica')}
-configs: ${configs || 'all defaults'}
+configs: ${configs || 'all defaults'}${tier}
 ${table(
   ['partition', 'leader', 'epoch', 'replicas', 'isr', 'elr', 'offline'],
   topic.partitions.map(({ partition, leader, leaderEpoch, replicas: all, isr, elr, offline }) => [

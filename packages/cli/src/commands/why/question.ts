@@ -21,7 +21,7 @@ export async function explain(session: Session, name: string | undefined, option
     throw usageError('name a partition (orders-0), a record of a queue (jobs-0@17), or a share group with --group')
   }
   const [, partitionName = name, offset] = /^(.+)@(\d{1,15})$/.exec(name) ?? []
-  if (group === undefined && offset === undefined) return explainPartition(session, name)
+  if (group === undefined && offset === undefined) return explainPartition(session, name, admin)
   const { topic, partition } = parseName(partitionName)
   const { length } = (await session.cluster.topic(topic)).partitions
   if (partition >= length)

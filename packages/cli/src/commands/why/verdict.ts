@@ -12,6 +12,8 @@ export interface ReplicaFacts {
   readonly unreachable?: string
   /** Size of its log; undefined = it has none. */
   readonly logBytes?: number
+  /** Free room in the log dir that has it. */
+  readonly freeBytes?: number
   /** For a replica that is behind: how fast it copies, if that was measured. */
   readonly growth?: Growth
   /** Offline log dirs of the broker. */

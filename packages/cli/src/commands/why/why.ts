@@ -1,3 +1,4 @@
+import type { Address } from '../../client/address.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { CommandError, usageError } from '../../faults.ts'
 import { list, table } from '../../format/table.ts'
@@ -8,8 +9,10 @@ import { configsOf } from '../configs/resources.ts'
 import { logDirsOf } from '../log-dirs.ts'
 import { wayText } from '../moves/move-text.ts'
 import { type Move, movesOf } from '../moves/moves.ts'
-import { topicStates } from '../topics/partitions.ts'
+import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
+import { type PartitionState, topicStates } from '../topics/partitions.ts'
 import { judgePartition, type PartitionVerdict, type ReplicaFacts } from './verdict.ts'
+import { judgeTier, type TierVerdict } from './why-tier.ts'
 
 /** How long the growth of logs is measured. */
 const MEASURE_MS = 1000
@@ -19,13 +22,17 @@ interface Explanation extends PartitionVerdict {
   readonly topic: string
   readonly minInsyncReplicas: number
   readonly move: Move | null
+  /** Null unless the topic is tiered. */
+  readonly tier: TierVerdict | null
 }
 
 /** `gregor why TOPIC-PARTITION`. */
 export async function explainPartition(
-  { cluster, clock, pause }: Session,
-  name: string
+  session: Session,
+  name: string,
+  admin?: Address
 ): Promise<Report & { readonly json: Explanation }> {
+  const { cluster, clock, pause } = session
   const { topic, partition } = parseName(name)
   const [described] = await topicStates(cluster, [topic])
   const state = described?.partitions.find((candidate) => candidate.partition === partition)
@@ -52,17 +59,28 @@ export async function explainPartition(
   const move = (await movesOf(cluster)).get(name)
   const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled }
   const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
-  const rows = verdict.replicas.map(({ broker, role, note }) => [String(broker), role, note])
+  const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }, admin), replicas) : null
+  const todo = [...verdict.todo, ...(tier?.todo ?? [])]
+  const json = { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict, todo, tier }
+  const healthy = verdict.status === 'healthy' && (tier?.troubles.length ?? 0) === 0
+  return { json, text: explanationText(name, state, json), healthy }
+}
+
+function explanationText(name: string, state: PartitionState, explanation: Explanation): string {
+  const { status, replicas, acksAll, move, tier, todo } = explanation
+  const troubles = tier?.troubles ?? []
+  const heads = status === 'healthy' && troubles.length > 0 ? troubles : [status, ...troubles]
   const leader = state.leader < 0 ? 'no leader' : `leader ${state.leader}`
-  const todo = verdict.todo.map((step) => `- ${step}`).join('\n')
-  return {
-    json: { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict },
-    text: `${name}: ${verdict.status}
-${leader} in epoch ${state.leaderEpoch}, ISR ${list(state.isr)}, ELR ${list(state.elr ?? [])}
-${table(['broker', 'role', 'details'], rows)}
-${move === undefined ? '' : `It ${wayText(move)}.\n`}${verdict.acksAll.text}${todo === '' ? '' : `\nWhat to do:\n${todo}`}`,
-    healthy: verdict.status === 'healthy'
-  }
+  const rows = replicas.map(({ broker, role, note }) => [String(broker), role, note])
+  return [
+    `${name}: ${heads.join('; ')}`,
+    `${leader} in epoch ${state.leaderEpoch}, ISR ${list(state.isr)}, ELR ${list(state.elr ?? [])}`,
+    table(['broker', 'role', 'details'], rows),
+    ...(move === null ? [] : [`It ${wayText(move)}.`]),
+    acksAll.text,
+    ...(tier?.sentences ?? []),
+    ...(todo.length === 0 ? [] : ['What to do:', ...todo.map((step) => `- ${step}`)])
+  ].join('\n')
 }
 
 /** Adds how fast the logs of those behind, and that of the leader, have grown between two answers. */
@@ -102,6 +120,7 @@ async function ask(
     const dirs = await logDirsOf(await cluster.at(broker), [place])
     const name = `${place.topic}-${place.partition}`
     const logBytes = dirs.flatMap(({ logs }) => logs.get(name) ?? [])[0]
+    const freeBytes = dirs.find(({ logs }) => logs.has(name))?.usableBytes ?? null
     const move = dirs.flatMap(({ path, futures }) => {
       const copiedBytes = futures.get(name)
       return copiedBytes === undefined ? [] : { to: path, copiedBytes }
@@ -109,6 +128,7 @@ async function ask(
     return {
       offlineDirs: dirs.filter(({ offline }) => offline).map(({ path }) => path),
       ...(logBytes === undefined ? {} : { logBytes }),
+      ...(freeBytes === null ? {} : { freeBytes }),
       ...(move === undefined ? {} : { move })
     }
   } catch (error) {

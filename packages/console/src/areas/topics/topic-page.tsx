@@ -1,7 +1,8 @@
-import type { TopicFiguresList, TopicSummary } from '@gregor/console-api/answers'
+import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-api/answers'
 import type { ComponentChildren } from 'preact'
 import {
   Badge,
+  Callout,
   DialogButton,
   durationText,
   Facts,
@@ -9,6 +10,7 @@ import {
   Page,
   path,
   plural,
+  Sentence,
   sizeText,
   Tabs,
   useResource
@@ -28,8 +30,11 @@ export function TopicPage({ name, children }: Props) {
   const topic = resource.data
   const list = useResource<TopicFiguresList>(topic && path`topics/${name}/figures`).data
   const figures = list?.topics[0]
+  const isTiered = topic?.isTiered === true
+  const tier = useResource<TopicTier>(isTiered ? path`topics/${name}/tier` : undefined).data
+  const size = <Size bytes={figures?.bytes} denied={list?.denied.bytes} />
   const facts = {
-    Size: <Size bytes={figures?.bytes} denied={list?.denied.bytes} />,
+    ...(isTiered ? { 'On brokers': size, ...tierFacts(tier) } : { Size: size }),
     'Records/s': <Rate figures={figures} />,
     'Last write': <LastWrite figures={figures} />,
     'Read by': <Readers figures={figures} max={3} />
@@ -51,6 +56,11 @@ export function TopicPage({ name, children }: Props) {
         {(loaded) => (
           <>
             <Facts facts={{ State: <Health health={loaded.health} />, ...facts }} />
+            {tier?.troubles.map((trouble, index) => (
+              <Callout key={index} tone="warn">
+                <Sentence value={trouble} />
+              </Callout>
+            ))}
             <Tabs label="Topic" tabs={tabs} />
             {children(loaded)}
           </>
@@ -58,6 +68,13 @@ export function TopicPage({ name, children }: Props) {
       </Loaded>
     </Page>
   )
+}
+
+function tierFacts(tier: TopicTier | undefined) {
+  return {
+    'In the bucket': <Size bytes={tier?.sizes?.remoteBytes} denied={tier?.denied} />,
+    'To upload': <Size bytes={tier?.sizes?.toUploadBytes} denied={tier?.denied} />
+  }
 }
 
 function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly facts: ComponentChildren }) {

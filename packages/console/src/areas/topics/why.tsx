@@ -34,13 +34,23 @@ export function Why({ topic, partition }: { readonly topic: string; readonly par
   )
 }
 
-function Explanation({ acksAll, replicas, move, todo }: PartitionExplanation) {
+function Explanation({ acksAll, replicas, move, tier, todo }: PartitionExplanation) {
   return (
     <>
       <Callout tone={acksAll.accepted ? 'info' : 'bad'}>
         <Sentence value={`${acksAll.text}.`} /> {move}
       </Callout>
       <Table label="Replicas" columns={columns} rows={replicas} rowKey={({ broker }) => broker} />
+      {tier.length > 0 && (
+        <div class="field">
+          <h3>Tiered storage</h3>
+          {tier.map((sentence) => (
+            <p key={sentence}>
+              <Sentence value={sentence} />
+            </p>
+          ))}
+        </div>
+      )}
       {todo.length > 0 && (
         <div class="field">
           <h3>What to do</h3>

@@ -1,0 +1,46 @@
+import { sizeText } from '@gregor/base'
+import type { LeaderTier, TierReports } from '../tier/tier-reports.ts'
+import { tierSentences, troubleText } from '../tier/tier-text.ts'
+import { tierTroubles } from '../tier/troubles.ts'
+import type { ReplicaFacts } from './verdict.ts'
+
+export interface TierVerdict {
+  /** Null when the leader has not told. */
+  readonly report: LeaderTier | null
+  /** Such as `uploads fail`. */
+  readonly troubles: readonly string[]
+  readonly sentences: readonly string[]
+  readonly todo: readonly string[]
+}
+
+/** What `gregor why` adds for a tiered partition. */
+export function judgeTier(
+  { partitions, missing }: TierReports,
+  replicas: ReadonlyMap<number, ReplicaFacts>
+): TierVerdict {
+  const [report] = partitions
+  if (report === undefined) {
+    const why = (missing[0] ?? 'no leader has told').replace(/\.$/, '')
+    return { report: null, troubles: [], sentences: [`What the bucket has is unknown: ${why}.`], todo: [] }
+  }
+  const troubles = tierTroubles(partitions)
+  const causes = troubles.map((trouble) => `${troubleText(trouble).replace(/^./, (first) => first.toUpperCase())}.`)
+  const disksFill = troubles.length > 0 && report.toUpload.sinceMs !== undefined
+  return {
+    report,
+    troubles: troubles.map(({ what }) => what),
+    sentences: [...tierSentences(report), ...causes, ...(disksFill ? roomSentence(replicas) : [])],
+    todo: [...new Set(troubles.map(({ todo }) => todo))]
+  }
+}
+
+function roomSentence(replicas: ReadonlyMap<number, ReplicaFacts>): string[] {
+  const rooms = [...replicas].flatMap(([broker, { freeBytes }]) =>
+    freeBytes === undefined ? [] : { broker, freeBytes }
+  )
+  const [least] = rooms.toSorted((a, b) => a.freeBytes - b.freeBytes)
+  if (least === undefined) return []
+  return [
+    `Replicas keep these segments meanwhile. The fullest of their disks has ${sizeText(least.freeBytes)} free, on broker ${least.broker}.`
+  ]
+}

@@ -1,0 +1,12 @@
+import { HttpError, type HttpRequest } from '@gregor/http'
+
+/** Reads another route of this broker in the name of the caller, and passes its refusal on. */
+export async function askHere<Answer>(
+  { node, caller }: Pick<HttpRequest, 'node' | 'caller'>,
+  url: string
+): Promise<Answer> {
+  const { status, body } = await caller.askBroker(node.nodeId, { method: 'GET', url })
+  const answer: unknown = JSON.parse(body.toString())
+  if (status !== 200) throw new HttpError(status, (answer as { readonly message: string }).message)
+  return answer as Answer
+}

@@ -1,0 +1,24 @@
+import { partitionText } from '@gregor/cli/client/partitions'
+import { some } from '@gregor/cli/commands/doctor/finding'
+import { type TierReports, tierSizes, tierUrl } from '@gregor/cli/commands/tier/tier-reports'
+import { troubleText } from '@gregor/cli/commands/tier/tier-text'
+import { tierTroubles } from '@gregor/cli/commands/tier/troubles'
+import { type HttpRequest, rights } from '@gregor/http'
+import { askHere } from '../ask-here.ts'
+import { sentence } from '../overview/words.ts'
+import type { TopicTier } from './answers.ts'
+import { topicOf } from './topic-of.ts'
+
+export async function describeTier(request: HttpRequest): Promise<TopicTier> {
+  const topic = topicOf(request, rights.topic.describe)
+  const denied = request.caller.lacks(rights.cluster.describe)
+  if (denied !== undefined) return { sizes: null, troubles: [], denied }
+  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic: topic.name }))
+  return {
+    sizes: partitions.length === topic.partitions.length ? tierSizes(partitions) : null,
+    troubles: tierTroubles(partitions).map((trouble) => {
+      const text = troubleText(trouble, ` in ${some(trouble.places.map(partitionText))}`)
+      return `${sentence(text)} ${sentence(trouble.todo)}`
+    })
+  }
+}

@@ -1,0 +1,20 @@
+import type { LeaderTier } from '@gregor/cli/commands/tier/tier-reports'
+import { type TierTrouble, tierTroubles } from '@gregor/cli/commands/tier/troubles'
+
+const troublesMax = 10
+const placesMax = 10
+
+/** What goes wrong between a broker and the bucket. It stays small when thousands of partitions fail. */
+export interface TierVitals {
+  /** `places` has the first of the `partitions`. */
+  readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
+  /** Why the broker could not use the bucket since its start. */
+  readonly claimProblem: string | null
+}
+
+export function tierVitals(reports: readonly LeaderTier[], claimProblem: string | undefined): TierVitals {
+  const troubles = tierTroubles(reports)
+    .slice(0, troublesMax)
+    .map((trouble) => ({ ...trouble, places: trouble.places.slice(0, placesMax), partitions: trouble.places.length }))
+  return { troubles, claimProblem: claimProblem ?? null }
+}

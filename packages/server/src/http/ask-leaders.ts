@@ -1,0 +1,51 @@
+import { HttpError, type HttpRequest } from '@gregor/http'
+import type { TopicImage } from '@gregor/metadata'
+
+const timeoutMs = 3000
+
+/** Which partitions are meant. Each part narrows the one before. */
+interface Scope {
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+}
+
+/** A number in the query, which has a meaning only beside the parameter `needs`. */
+export function numberIn({ query }: Pick<HttpRequest, 'query'>, name: string, needs: string): number | undefined {
+  const text = query.get(name)
+  if (text === null) return undefined
+  if (/^\d{1,15}$/.test(text) && query.has(needs)) return Number(text)
+  throw new HttpError(400, `${name} must be a whole number from 0, and needs ${needs}.`)
+}
+
+export function topicsIn({ metadata: { image } }: HttpRequest['node'], { topic }: Scope): TopicImage[] {
+  return topic === undefined ? [...image.topics.values()] : [image.topicByName(topic) ?? []].flat()
+}
+
+export const partitionsIn = ({ partitions }: TopicImage, { partition }: Scope): TopicImage['partitions'] =>
+  partition === undefined ? partitions : partitions.slice(partition, partition + 1)
+
+export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
+  const leaders = topicsIn(node, scope).flatMap((topic) => partitionsIn(topic, scope).map(({ leader }) => leader))
+  return [...new Set(leaders)].filter((leader) => leader >= 0)
+}
+
+/** Asks brokers in the name of the caller. `missing` says why some have not answered. */
+export async function askEach<Answer>(
+  { caller, signal }: HttpRequest,
+  brokers: readonly number[],
+  url: string
+): Promise<{ readonly answers: Answer[]; readonly missing: string[] }> {
+  const missing: string[] = []
+  const ask = async (broker: number): Promise<Answer[]> => {
+    try {
+      const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs, signal })
+      if (status === 200) return [JSON.parse(body.toString()) as Answer]
+      missing.push(`Broker ${broker} answers with HTTP status ${status}.`)
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error
+      missing.push(error.message)
+    }
+    return []
+  }
+  return { answers: (await Promise.all(brokers.map(ask))).flat(), missing }
+}

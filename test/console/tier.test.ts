@@ -1,0 +1,46 @@
+// What the console shows of a tiered topic whose bucket is forbidden.
+import { afterAll, beforeAll, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
+import { checkPage } from './support/check-page.ts'
+import { follow, sees } from './support/find.ts'
+
+const browser = useBrowser()
+let bucket: ForbiddenBucket
+let cluster: TestCluster
+
+beforeAll(async () => {
+  bucket = await startForbiddenBucket()
+  cluster = await startTestCluster({ brokers: 1, settings: bucket.settings })
+  const kafka = kafkaClient(cluster.bootstrap)
+  const configEntries = [
+    { name: 'remote.storage.enable', value: 'true' },
+    { name: 'segment.bytes', value: '1048576' }
+  ]
+  await withAdmin(kafka, (admin) =>
+    admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 1, configEntries }] })
+  )
+  const producer = kafka.producer()
+  await producer.connect()
+  for (const fill of 'abc') await producer.send({ topic: 'orders', messages: [{ value: fill.repeat(600_000) }] })
+  await producer.disconnect()
+}, 120_000)
+afterAll(async () => {
+  await cluster?.dispose()
+  bucket?.close()
+}, 60_000)
+
+test('the page of the topic shows what waits and why, and the first screen leads to the explanation', async () => {
+  const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
+  await sees(page, /^To upload\s*1\.1 MiB$/)
+  await sees(page, /stand still in orders-0 .*AccessDenied.*Allow s3:PutObject/)
+  await checkPage(page, 'topic-tiered')
+  await goTo(page, '/')
+  await sees(page, 'Tiered storage: uploads and retention stand still in 1 partition')
+  await checkPage(page, 'overview-bucket-fails')
+  await follow(page, 'Why')
+  await sees(page, /2 closed segments .* wait for an upload/)
+  await checkPage(page, 'why-tiered')
+}, 120_000)

@@ -1,0 +1,124 @@
+// What `gregor why`, `doctor`, `topics describe` and `export` make of a topic that is mostly in the bucket.
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { parquetReadObjects } from 'hyparquet'
+import type { Producer } from 'kafkajs'
+import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { kafkaClient } from '../support/kafka.ts'
+import { run, type RunResult } from '../support/run.ts'
+import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
+import { FaultyProxy, pass, refuse } from './faulty-proxy.ts'
+import { TieredTopic } from './tiered-topics.ts'
+
+jest.setTimeout(120_000)
+
+/** The time of the third transaction. */
+let thirdMs: number
+let store: TestStore
+let proxy: FaultyProxy
+let cluster: TestCluster
+let producer: Producer
+
+beforeAll(async () => {
+  store = await startTestStore()
+  proxy = new FaultyProxy(store.port)
+  await proxy.listenFor(1)
+  cluster = await startTestCluster({
+    brokers: 1,
+    settings: {
+      ...store.settings,
+      'gregor.tier.endpoint': proxy.endpointOf(1),
+      'transaction.state.log.num.partitions': '1',
+      'transaction.state.log.replication.factor': '1',
+      'transaction.state.log.min.isr': '1',
+      'authorizer.class.name': authorizer,
+      'allow.everyone.if.no.acl.found': 'true'
+    }
+  })
+  const topic = await new TieredTopic(cluster, store, 'orders').create([[1], [1]], { 'local.retention.ms': 1 })
+  producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'shop', idempotent: true })
+  await producer.connect()
+  await write(['a', 'b'], 'commit')
+  await write(['aborted'], 'abort')
+  thirdMs = Date.now() + 1
+  await write(['c'], 'commit', thirdMs)
+  await until('only the bucket has the records', async () => (await topic.offset('localStart')) === 7)
+}, 180_000)
+afterAll(async () => {
+  await producer?.disconnect()
+  await cluster?.dispose()
+  proxy?.close()
+  await store?.dispose()
+}, 90_000)
+
+async function write(values: readonly string[], end: 'commit' | 'abort', atMs = Date.now()): Promise<void> {
+  const transaction = await producer.transaction()
+  const timestamp = String(atMs)
+  await transaction.send({ topic: 'orders', messages: values.map((value) => ({ value, timestamp, partition: 0 })) })
+  await transaction[end]()
+}
+
+const gregor = (...args: readonly string[]): Promise<RunResult> =>
+  run(
+    join(repository, 'node_modules/.bin/gregor'),
+    [...args, '--bootstrap', cluster.layout.brokers.map(({ kafkaPort }) => `127.0.0.1:${kafkaPort}`).join(',')],
+    {
+      cwd: cluster.layout.folder
+    }
+  )
+
+/** As `offset value`. */
+async function exported(name: string, ...args: readonly string[]): Promise<string[]> {
+  expect(await gregor('export', 'orders', '--parquet', '--out', name, ...args)).toMatchObject({ code: 0, stderr: '' })
+  const folder = join(cluster.layout.folder, name)
+  const files = readdirSync(folder).map((file) => new Uint8Array(readFileSync(join(folder, file))).buffer)
+  const rows = await Promise.all(files.map((file) => parquetReadObjects({ file })))
+  return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
+}
+
+test('export writes the committed records of the bucket, or a range of them, and overwrites nothing', async () => {
+  expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
+  expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
+  const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
+  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('of an earlier export') })
+})
+
+test('while all is well, the commands tell where the records are', async () => {
+  expect(await gregor('why', 'orders-0')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('The bucket has offsets 0 to 6')
+  })
+  expect((await gregor('topics', 'describe', 'orders')).stdout).toMatch(
+    /^tiered: 0 B on the leaders, [1-9].* in the bucket, 0 B to upload$/m
+  )
+  expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* of 2 tiered partitions/m)
+})
+
+test('why and doctor name the cause while the bucket is full, and no longer', async () => {
+  proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(403, 'QuotaExceeded') : pass)(passage)
+  await write(['d'], 'commit')
+  const why = await until(
+    'uploads fail',
+    async () => [await gregor('why', 'orders-0')].find(({ code }) => code === 1),
+    60_000
+  )
+  expect(why.stdout).toMatch(/^orders-0: uploads fail\n.*for an upload.*the bucket cold is full.*- raise its quota/s)
+  expect((await gregor('doctor')).stdout).toMatch(/^PROBLEM +bucket: uploads fail in orders-0 .*is full/m)
+  proxy.treat = pass
+  await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
+})
+
+test('the reports need the right to describe the topic, and the cluster', async () => {
+  const ask = (query: string) => fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${query}`)
+  const giveToBob = async (...resource: readonly string[]) =>
+    expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
+  await giveToBob('--topic', 'orders')
+  await until('the topic is closed', async () => (await ask('?topic=orders')).status === 403)
+  expect(await (await ask('')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
+  await giveToBob('--cluster')
+  await until('the cluster is closed', async () => (await ask('')).status === 403)
+})
