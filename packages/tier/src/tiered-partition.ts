@@ -130,9 +130,10 @@ export class TieredPartition {
     let mayUpload = false
     while (!this.#isOver && (this.#isDue || mayUpload)) {
       if (this.#isDue) {
-        this.#isDue = false
         mayUpload = (await this.#attempt('list', () => chores.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => chores.run(() => this.#expire()))
+        // Only now: rounds that take longer than their interval would leave no time for uploads.
+        this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
     this.#isRunning = false

@@ -78,6 +78,21 @@ describe('retention over both tiers', () => {
   })
 })
 
+test('a deletion that outlasts each round does not keep segments from being uploaded', async () => {
+  const leader = await TieredLeader.start()
+  await leader.write(3)
+  await leader.round()
+  await leader.log.setLogStartOffset(at(1))
+  await leader.write(2)
+  leader.before = async ({ kind }) => {
+    if (kind !== 'delete') return
+    await new Promise<void>((resolve) => void leader.time.after(45_000, resolve))
+    throw new BucketError('unavailable', 'no answer')
+  }
+  for (let rounds = 0; rounds < 4; rounds++) await leader.round()
+  expect(leader.objects).toEqual(['0-0', '1-1', '2-2', '3-3'])
+})
+
 describe('after an unclean election', () => {
   /** Both have offsets 0 and 1 of epoch 0. The first leader has uploaded its offsets up to 3 as one object. */
   async function twoHistories(firstEpoch: number, config = {}) {
