@@ -5,7 +5,7 @@ import { byLeader, leadersOf } from './leaders.ts'
 import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
 
 /** Timestamps that stand for a position in the log (ListOffsets). */
-export const logPlace = { latest: -1, earliest: -2 } as const
+export const logPlace = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const
 
 /** The replica id of a consumer. */
 const consumerReplicaId = -1

@@ -19,7 +19,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { alterPartitionReassignments } from '../core/admin/alter-partition-reassignments.ts'
 import { electLeaders } from '../core/admin/elect-leaders.ts'
 import { balanceCluster } from '../core/balance/balance-cluster.ts'
-import { nextMoves, stillApplies } from '../core/balance/next-moves.ts'
+import { copiedBy, nextMoves, stillApplies } from '../core/balance/next-moves.ts'
 import { balanceObstacle, lostMoves, movesHindrance } from '../core/balance/obstacles.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
 import type { ActiveController } from '../node/active-controller.ts'
@@ -232,7 +232,7 @@ export class Balancer {
     const now = nextMoves(waiting, this.#ledger.running, leaderOf)
     this.#waiting = waiting.filter((move) => !now.includes(move))
     for (const move of now) {
-      this.#ledger.begin(keyOf(move.partition), { from: leaderOf(move), to: move.to, bytes: move.partition.bytes })
+      this.#ledger.begin(keyOf(move.partition), { from: leaderOf(move), to: move.to, bytes: copiedBy(move) })
       this.#options.logger.info(describe(move), 'moving a replica')
     }
     await this.#reassign(now)
@@ -302,10 +302,10 @@ export class Balancer {
 
 function describe(move: Move): PlannedMove {
   const {
-    partition: { topic, partition, bytes },
+    partition: { topic, partition },
     from,
     to,
     replicas
   } = move
-  return { topic, partition, from, to, replicas, bytes, text: explainMove(move) }
+  return { topic, partition, from, to, replicas, bytes: copiedBy(move), text: explainMove(move) }
 }

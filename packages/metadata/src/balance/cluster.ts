@@ -23,6 +23,8 @@ export interface BalancePartition {
   readonly replicas: readonly BrokerId[]
   /** Of one replica. */
   readonly bytes: number
+  /** What a move copies, since the bucket has the rest; undefined = all its bytes. */
+  readonly copyBytes?: number | undefined
   /** Bytes written a second, on average. */
   readonly rate: number
   /**

@@ -7,7 +7,9 @@ const resourceNames: Record<Resource, string> = { replicas: 'replicas', bytes: '
 
 /** `orders-3 (2.1 GiB) from broker 1 to 4: broker 1 has 133 % of its share of replicas, broker 4 is empty`. */
 export function explainMove({ partition, from, to, reason }: Move): string {
-  const name = `${partition.topic}-${partition.partition} (${sizeText(partition.bytes)})`
+  const { bytes, copyBytes = bytes } = partition
+  const size = copyBytes < bytes ? `${sizeText(bytes)}, ${sizeText(copyBytes)} to copy` : sizeText(bytes)
+  const name = `${partition.topic}-${partition.partition} (${size})`
   return `${name} from broker ${from} to ${to}: ${why(reason, from, to)}`
 }
 

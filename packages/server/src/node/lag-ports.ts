@@ -4,9 +4,9 @@ import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 import { baseTimestampOf, batchesOf, ErrorCode } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
-import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
+import { offsetsOf } from './offsets-of.ts'
 
 /** The newest versions that name topics in all fields used here. */
 const LIST_OFFSETS_VERSION = 7
@@ -27,34 +27,8 @@ export function lagPorts({
 }): LagPorts {
   const offsetsAt =
     (timestamp: number, isolationLevel: number): LagPorts['ends'] =>
-    async (broker, partitions) => {
-      // The request may have each partition only once, and several groups may read it.
-      const wanted = new Map<string, Set<number>>()
-      for (const { topic, partition } of partitions) {
-        wanted.set(topic, (wanted.get(topic) ?? new Set()).add(partition))
-      }
-      const request = {
-        replicaId: -1,
-        isolationLevel,
-        timeoutMs: deadlineMs,
-        topics: Array.from(wanted, ([name, indexes]) => ({
-          name,
-          partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp }))
-        }))
-      }
-      const { topics } = await brokers.ask(broker, ListOffsetsApi, {
-        version: LIST_OFFSETS_VERSION,
-        request,
-        deadlineMs
-      })
-      const ends = new Map<string, number>()
-      for (const { name, partitions: answers } of topics) {
-        for (const { partitionIndex, errorCode, offset } of answers) {
-          if (errorCode === ErrorCode.NONE) ends.set(`${name} ${partitionIndex}`, offset)
-        }
-      }
-      return partitions.map(({ topic, partition }) => ends.get(`${topic} ${partition}`))
-    }
+    (broker, partitions) =>
+      offsetsOf(brokers, broker, { version: LIST_OFFSETS_VERSION, timestamp, isolationLevel, partitions })
   const fetchAt = async (broker: number, { topic, partition, offset }: Parameters<LagPorts['timestampAt']>[1]) => {
     const request = {
       replicaId: -1,

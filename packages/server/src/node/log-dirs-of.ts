@@ -1,16 +1,30 @@
 import type { BrokerId } from '@gregor/base'
 import type { ReportedDir } from '@gregor/controller'
+import { bytesToCopy, isTieredTopic, type MetadataImage, type TierOffsets } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeLogDirsApi } from '@gregor/protocol/messages/describe-log-dirs'
+import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
+import { offsetsOf } from './offsets-of.ts'
 
 /** The first version with the sizes of volumes. */
 const version = 4
+/** The first version with the earliest pending upload. */
+const offsetsVersion = 11
 const deadlineMs = 10_000
 
 /** Asks a broker what is in its log dirs. */
-export async function logDirsOf(brokers: BrokerRequests, broker: BrokerId): Promise<readonly ReportedDir[]> {
+export async function logDirsOf(
+  brokers: BrokerRequests,
+  broker: BrokerId,
+  image: MetadataImage
+): Promise<readonly ReportedDir[]> {
   const { results } = await brokers.ask(broker, DescribeLogDirsApi, { version, request: { topics: null }, deadlineMs })
+  const tiered = await tierOffsets(brokers, broker, image)
+  const copyBytesOf = (name: string, bytes: number): number | undefined => {
+    const offsets = tiered.get(name)
+    return offsets && bytesToCopy(bytes, offsets)
+  }
   const working = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
   return working.map(({ totalBytes, usableBytes, topics }) => ({
     totalBytes,
@@ -18,7 +32,37 @@ export async function logDirsOf(brokers: BrokerRequests, broker: BrokerId): Prom
     replicas: topics.flatMap(({ name: topic, partitions }) =>
       partitions
         .filter(({ isFutureKey }) => !isFutureKey)
-        .map(({ partitionIndex: partition, partitionSize: bytes }) => ({ topic, partition, bytes }))
+        .map(({ partitionIndex: partition, partitionSize: bytes }) => ({
+          topic,
+          partition,
+          bytes,
+          copyBytes: copyBytesOf(`${topic}-${partition}`, bytes)
+        }))
     )
   }))
+}
+
+/** Of the tiered partitions that a broker leads, by their names. */
+async function tierOffsets(
+  brokers: BrokerRequests,
+  broker: BrokerId,
+  image: MetadataImage
+): Promise<Map<string, TierOffsets>> {
+  const partitions = [...image.partitionsOf(broker)].filter(
+    ({ leader, topic }) => leader === broker && isTieredTopic(image, topic)
+  )
+  if (partitions.length === 0) return new Map()
+  const ask = (timestamp: number): Promise<(number | undefined)[]> =>
+    offsetsOf(brokers, broker, { version: offsetsVersion, timestamp, isolationLevel: 0, partitions })
+  const [starts, tierEnds, ends] = await Promise.all([
+    ask(OffsetSpec.earliestLocal),
+    ask(OffsetSpec.earliestPendingUpload),
+    ask(OffsetSpec.latest)
+  ])
+  return new Map(
+    partitions.map(({ topic, partition }, at) => [
+      `${topic}-${partition}`,
+      { localStart: starts[at], tierEnd: tierEnds[at], end: ends[at] }
+    ])
+  )
 }

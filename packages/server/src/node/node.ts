@@ -501,7 +501,7 @@ class Node {
       lacksRoom: () => this.#logs.isShort,
       isCordoned: () => this.#logs.isCordoned,
       onPeerLost: (peer) => this.#peerLost(peer),
-      logDirsOf: (broker) => logDirsOf(this.#brokerRequests!, broker),
+      logDirsOf: (broker) => logDirsOf(this.#brokerRequests!, broker, controller.image),
       serveBroker: (request) => this.#brokerRequests!.answer(request),
       onFailure: this.#onFailure
     })

@@ -2,6 +2,7 @@ import { type TopicPartition, partitionText } from '../../client/partitions.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
 import { balanceReport } from '../controller-report.ts'
+import { copySizes } from '../moves/copy-sizes.ts'
 import { logSizes } from '../moves/log-sizes.ts'
 import { type Move, movesOf } from '../moves/moves.ts'
 import { isDraining } from './draining.ts'
@@ -105,9 +106,11 @@ async function bytesLeft(
         .map((broker) => [broker, partition] as const)
     )
   )
+  const toCopy = await copySizes(cluster, left)
   return left.reduce((sum, partition) => {
     const copied = partition.move?.adding.map((broker) => sizes(broker, partition) ?? 0) ?? []
-    const bytes = (sizes(sourceOf(partition), partition) ?? 0) - Math.min(...(copied.length === 0 ? [0] : copied))
+    const bytes =
+      toCopy(partition, sizes(sourceOf(partition), partition) ?? 0) - Math.min(...(copied.length === 0 ? [0] : copied))
     return sum + Math.max(bytes, 0)
   }, 0)
 }

@@ -1,4 +1,5 @@
 import type { Session } from '../../session.ts'
+import { copySizes } from './copy-sizes.ts'
 import { logSizes } from './log-sizes.ts'
 import type { Move } from './moves.ts'
 
@@ -47,10 +48,13 @@ export async function progressOf(
   if (watches) await pause(watchMs)
   const after = watches ? await logSizes(cluster, wanted) : before
   const seconds = (clock.monotonicMs() - startMs) / 1000
+  const toCopy = await copySizes(cluster, moves)
   return moves.map((move) => {
     const copies = move.adding.map((broker): Copy => {
       const state = move.isr.includes(broker) ? 'in sync' : live.has(broker) ? 'copying' : 'down'
-      const [bytes, totalBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]
+      const [bytes, localBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]
+      // The tier may have grown since the copy began.
+      const totalBytes = localBytes && Math.min(Math.max(toCopy(move, localBytes), bytes ?? 0), localBytes)
       const growthOf = (id: number): number => ((after(id, move) ?? 0) - (before(id, move) ?? 0)) / seconds
       const copied = state === 'copying' ? growthOf(broker) : 0
       const gained = copied - growthOf(move.leader)

@@ -8,6 +8,8 @@ export interface Copy {
   readonly bytes: number
 }
 
+export const copiedBy = ({ partition }: Move): number => partition.copyBytes ?? partition.bytes
+
 /** How many copies a broker sends, or receives, at a time. */
 const copiesMax = 2
 /** Many small partitions may move at a time, as long as they are no more than this together. */
@@ -22,7 +24,7 @@ export function nextMoves(
 ): readonly Move[] {
   const copies = [...running]
   return planned.filter((move) => {
-    const copy = { from: leaderOf(move), to: move.to, bytes: move.partition.bytes }
+    const copy = { from: leaderOf(move), to: move.to, bytes: copiedBy(move) }
     const sent = copies.filter(({ from }) => from === copy.from)
     const received = copies.filter(({ to }) => to === copy.to)
     if (!hasRoom(sent, copy) || !hasRoom(received, copy)) return false

@@ -1,12 +1,15 @@
 import type { BrokerId } from '@gregor/base'
+import type { BalancePartition } from '@gregor/metadata'
 
 /** The replicas in one log dir of a broker, and the volume that it is on. */
 export interface ReportedDir {
   /** Negative = unknown. */
   readonly totalBytes: number
   readonly usableBytes: number
-  readonly replicas: Iterable<{ readonly topic: string; readonly partition: number; readonly bytes: number }>
+  readonly replicas: Iterable<{ readonly topic: string; readonly partition: number } & ReplicaSize>
 }
+
+type ReplicaSize = Pick<BalancePartition, 'bytes' | 'copyBytes'>
 
 export interface Volumes {
   readonly diskBytes: number | undefined
@@ -18,6 +21,7 @@ const averageMs = 3_600_000
 
 interface PartitionLoad {
   bytes: number
+  copyBytes?: number | undefined
   /** Bytes written a second; undefined until there are two reports. */
   rate: number | undefined
   atMs: number
@@ -39,8 +43,8 @@ export class ReplicaLoads {
   ): void {
     this.#volumes.set(broker, volumesOf(report.dirs))
     for (const { replicas } of report.dirs) {
-      for (const { topic, partition, bytes } of replicas) {
-        if (counts(topic, partition)) this.#measure(topic, partition, { bytes, atMs: report.nowMs })
+      for (const { topic, partition, bytes, copyBytes } of replicas) {
+        if (counts(topic, partition)) this.#measure(topic, partition, { bytes, copyBytes, atMs: report.nowMs })
       }
     }
   }
@@ -49,16 +53,16 @@ export class ReplicaLoads {
     this.#topics.delete(topic)
   }
 
-  partition(topic: string, partition: number): { readonly bytes: number; readonly rate: number } {
+  partition(topic: string, partition: number): ReplicaSize & { readonly rate: number } {
     const load = this.#topics.get(topic)?.[partition]
-    return { bytes: load?.bytes ?? 0, rate: load?.rate ?? 0 }
+    return { bytes: load?.bytes ?? 0, copyBytes: load?.copyBytes, rate: load?.rate ?? 0 }
   }
 
   volumes(broker: BrokerId): Volumes {
     return this.#volumes.get(broker) ?? unknownVolumes
   }
 
-  #measure(topic: string, partition: number, now: { readonly bytes: number; readonly atMs: number }): void {
+  #measure(topic: string, partition: number, now: ReplicaSize & { readonly atMs: number }): void {
     const loads = this.#topics.get(topic) ?? []
     this.#topics.set(topic, loads)
     const before = loads[partition]
@@ -73,6 +77,7 @@ export class ReplicaLoads {
       before.rate = (before.rate ?? 0) * (1 - weight) + rate * weight
     }
     before.bytes = now.bytes
+    before.copyBytes = now.copyBytes
     before.atMs = now.atMs
   }
 }

@@ -1,0 +1,46 @@
+import { ErrorCode } from '@gregor/protocol'
+import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
+import type { BrokerRequests } from './broker-requests.ts'
+
+export interface OffsetsQuestion {
+  readonly version: number
+  readonly timestamp: number
+  readonly isolationLevel: number
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+}
+
+const deadlineMs = 5_000
+
+/** Asks a leader for an offset of each partition; undefined where it refuses. */
+export async function offsetsOf(
+  brokers: BrokerRequests,
+  broker: number,
+  { version, timestamp, isolationLevel, partitions }: OffsetsQuestion
+): Promise<(number | undefined)[]> {
+  // The request may have each partition only once, and several groups may read it.
+  const wanted = new Map<string, Set<number>>()
+  for (const { topic, partition } of partitions) {
+    wanted.set(topic, (wanted.get(topic) ?? new Set()).add(partition))
+  }
+  const request = {
+    replicaId: -1,
+    isolationLevel,
+    timeoutMs: deadlineMs,
+    topics: Array.from(wanted, ([name, indexes]) => ({
+      name,
+      partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp }))
+    }))
+  }
+  const { topics } = await brokers.ask(broker, ListOffsetsApi, {
+    version,
+    request,
+    deadlineMs
+  })
+  const offsets = new Map<string, number>()
+  for (const { name, partitions: answers } of topics) {
+    for (const { partitionIndex, errorCode, offset } of answers) {
+      if (errorCode === ErrorCode.NONE) offsets.set(`${name} ${partitionIndex}`, offset)
+    }
+  }
+  return partitions.map(({ topic, partition }) => offsets.get(`${topic} ${partition}`))
+}
