@@ -295,11 +295,19 @@ class SimulatedDisk implements MemoryFileSystem {
   #syncNames(folder: string): void {
     const prefix = folder === '/' ? '/' : `${folder}/`
     for (const path of this.#durable.keys()) {
-      if (isChild(path, prefix) && !this.#names.has(path)) this.#durable.delete(path)
+      if (isChild(path, prefix) && !this.#names.has(path)) this.#dropDurable(path)
     }
     for (const [path, node] of this.#names) if (isChild(path, prefix)) this.#durable.set(path, node)
     this.#durable.set(folder, 'folder')
     for (const path of this.#renamed.keys()) if (dirname(path) === folder) this.#renamed.delete(path)
+  }
+
+  /** With its content, which must not turn up in a later folder of that name. */
+  #dropDurable(path: string): void {
+    if (this.#durable.get(path) === 'folder') {
+      for (const inside of this.#durable.keys()) if (inside.startsWith(`${path}/`)) this.#durable.delete(inside)
+    }
+    this.#durable.delete(path)
   }
 
   /** A folder's content moves with it: its names keep their durability under the new path. */

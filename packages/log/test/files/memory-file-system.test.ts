@@ -148,3 +148,14 @@ test('a sync takes no longer when the file has grown', async () => {
   // A copy of the whole file takes a hundred times as long.
   expect(large).toBeLessThan(20 * small + 40)
 })
+
+test('a new folder never has the files of an earlier one of its name', async () => {
+  const disk = memoryFileSystem()
+  await disk.makeFolder('/log')
+  await disk.replaceFile('/log/file', 'abc')
+  await disk.rename('/log', '/aside')
+  await disk.syncFolder('/')
+  await disk.makeFolder('/log')
+  const after = disk.crash()
+  expect([await after.list('/log'), await after.list('/aside')]).toEqual([[], ['file']])
+})
