@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import type { Address } from '../../../src/client/address.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import type { Connection } from '../../../src/client/connection.ts'
+import { logPlace } from '../../../src/client/offsets.ts'
 import { drainBroker, type DrainOptions } from '../../../src/commands/brokers/drain.ts'
 import type { Session } from '../../../src/session.ts'
 
@@ -10,6 +11,7 @@ const logBytes = 1000
 
 interface Message {
   readonly validateOnly?: boolean
+  readonly topics?: readonly { readonly partitions: readonly { readonly timestamp: number }[] }[]
   readonly resources?: readonly { readonly configurationKeys: readonly string[] }[]
 }
 
@@ -23,6 +25,8 @@ class FakeCluster {
   copied = 0
   replicas = [[3], [3]]
   nowMs = 0
+  /** Of the first partition, by the special timestamps of ListOffsets. */
+  offsets: Readonly<Record<number, number>> = {}
   /** What the controller finds no place for. */
   stuck: readonly object[] = []
   /** What happens during a pause. */
@@ -114,6 +118,10 @@ class FakeCluster {
         })
         return { errorCode: 0, results: [{ errorCode: 0, logDir: '/d', topics: [{ name: 't', partitions }] }] }
       }
+      case 'ListOffsets': {
+        const offset = this.offsets[message.topics![0]!.partitions[0]!.timestamp] ?? -1
+        return { topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
+      }
       default:
         throw new Error(`${api} is not expected`)
     }
@@ -121,6 +129,12 @@ class FakeCluster {
 }
 
 describe('gregor brokers drain', () => {
+  test('does not count what the bucket has', async () => {
+    const fake = new FakeCluster()
+    fake.offsets = { [logPlace.earliestLocal]: 100, [logPlace.earliestPendingUpload]: 190, [logPlace.latest]: 200 }
+    expect((await fake.drain({ wait: false })).json).toMatchObject({ bytes: 1.1 * logBytes })
+  })
+
   test('shows how much is left until the broker has nothing, and what to do then', async () => {
     const fake = new FakeCluster()
     expect(await fake.drain()).toMatchObject({
