@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { checkHistory } from '../support/history.ts'
-import { kafkaClient } from '../support/kafka.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { readAll } from '../support/reader.ts'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
@@ -23,12 +23,12 @@ beforeAll(async () => {
   store = await startTestStore()
   proxy = new FaultyProxy(store.port)
   await Promise.all(brokers.map((id) => proxy.listenFor(id)))
-  // The marker is written twice, so its writer is told that it exists.
-  proxy.treat = twice
+  proxy.treat = refuse(404, 'NoSuchBucket')
   cluster = await startTestCluster({
     settings: ({ id }) => ({
       ...store.settings,
       'gregor.tier.endpoint': proxy.endpointOf(id),
+      'gregor.tier.undelete.ms': '0',
       'gregor.tier.timeout.ms': String(TIMEOUT_MS)
     })
   })
@@ -78,6 +78,7 @@ const hiccups: readonly Treatment[] = [
   // Its answer is lost.
   async (passage) => void (await passage.forward())
 ]
+const rareHiccups = [...hiccups, ...Array.from({ length: 30 }, () => pass)]
 
 /** Returns how many requests have been treated. */
 function treatInTurn(treatments: readonly Treatment[]): () => number {
@@ -85,6 +86,14 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
   proxy.treat = (passage) => treatments[count++ % treatments.length]!(passage)
   return () => count
 }
+
+test('brokers serve without their bucket, and take it when it is there', async () => {
+  await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
+  await writesGoOn()
+  // The marker is written twice, so its writer is told that it exists.
+  proxy.treat = twice
+  await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
+})
 
 test('segments reach a bucket that is slow, refuses, repeats, and breaks off', async () => {
   await uploadsGoOn()
@@ -149,10 +158,22 @@ test('all that was acknowledged is read once and in order, through a bucket that
     'most is only in the bucket',
     async () => (await topic.offset('localStart')) > 0.8 * (await topic.offset('end'))
   )
-  treatInTurn([...hiccups, ...Array.from({ length: 30 }, () => pass)])
+  treatInTurn(rareHiccups)
   await checkHistory(cluster.layout, topic.name, load)
   proxy.treat = pass
 })
+
+/** Resolves with the values when only the bucket has them. */
+async function write(to: TieredTopic, name: string, count: number): Promise<string[]> {
+  const values = Array.from({ length: count }, (_, index) => `${name} ${index}`.padEnd(300))
+  const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })
+  await producer.connect()
+  for (const value of values) await producer.send({ topic: to.name, messages: [{ value }] })
+  await producer.disconnect()
+  const end = await to.offset('end')
+  await until('all is only in the bucket', async () => (await to.offset('localStart')) === end, 60_000)
+  return values
+}
 
 test('after an unclean election readers get one history, and retention deletes both', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
@@ -160,26 +181,13 @@ test('after an unclean election readers get one history, and retention deletes b
     ...configs,
     'local.retention.ms': 1
   })
-  const write = async (name: string, count: number): Promise<string[]> => {
-    const values = Array.from({ length: count }, (_, index) => `${name} ${index}`.padEnd(300))
-    const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })
-    await producer.connect()
-    for (const value of values) await producer.send({ topic: unclean.name, messages: [{ value }] })
-    await producer.disconnect()
-    await until(
-      'all is only in the bucket',
-      async () => (await unclean.offset('localStart')) === (await unclean.offset('end')),
-      60_000
-    )
-    return values
-  }
-  const shared = await write('shared', 10)
+  const shared = await write(unclean, 'shared', 10)
   await killBroker(cluster, 2)
-  await write('of the lost leader', 10)
+  await write(unclean, 'of the lost leader', 10)
   await killBroker(cluster, 1)
   await cluster.start(2)
   await until('the stale replica leads', async () => (await unclean.partitions())[0]!.leaderId === 2, 90_000)
-  const after = await write('of the next leader', 15)
+  const after = await write(unclean, 'of the next leader', 15)
   await startAgain(1, { replicas: 2 }, unclean)
 
   const read = await readAll(cluster.layout, unclean.name, { partitions: 1 })
@@ -188,20 +196,36 @@ test('after an unclean election readers get one history, and retention deletes b
   await until('its objects are gone', async () => (await unclean.objects()).length === 0, 60_000)
 })
 
-// Each partition has had a new leader since the last late upload. Otherwise its leader would look again after a quarter of an hour.
-test('retention deletes every object, although its leader is killed in the middle', async () => {
-  await killBroker(cluster, 3)
-  await startAgain(3)
-  const victim = new Promise<number>((resolve) => {
+/** Resolves with the broker that is killed. The bucket has hiccups from then on. */
+function killAtFirstDeletion(): Promise<number> {
+  return new Promise<number>((resolve) => {
     proxy.treat = async (passage) => {
       if (passage.method !== 'DELETE') return pass(passage)
-      treatInTurn([...hiccups, ...Array.from({ length: 30 }, () => pass)])
+      treatInTurn(rareHiccups)
       await killBroker(cluster, passage.broker)
       resolve(passage.broker)
     }
   })
+}
+
+// Each partition has had a new leader since the last late upload. Otherwise its leader would look again after a quarter of an hour.
+test('retention deletes every object, although its leader is killed in the middle', async () => {
+  await killBroker(cluster, 3)
+  await startAgain(3)
+  const victim = killAtFirstDeletion()
   await topic.set({ 'retention.ms': 1 })
   await startAgain(await victim)
   await until('all objects are gone', async () => (await topic.objects()).length === 0, 90_000)
   expect(await topic.offset('start')).toBe(await topic.offset('end'))
+})
+
+test('a deleted topic leaves nothing, although the bucket fails and its controller is killed meanwhile', async () => {
+  const configs = { 'segment.bytes': 1024, 'local.retention.ms': 1 }
+  proxy.treat = pass
+  const deleted = await new TieredTopic(cluster, store, 'deleted').create([brokers], configs)
+  await write(deleted, 'doomed', 40)
+  const victim = killAtFirstDeletion()
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.deleteTopics({ topics: [deleted.name] }))
+  await startAgain(await victim)
+  await until('all its keys are gone', async () => (await deleted.keys()).length === 0, 90_000)
 })

@@ -17,6 +17,8 @@ import { until } from '../support/until.ts'
 import { TieredTopic } from './tiered-topics.ts'
 
 const SEGMENT_BYTES = 256 * 1024
+/** With what URLs and signatures have to encode. */
+const PREFIX = 'a team/kafka+(é)'
 const HOUR_MS = 3_600_000
 const firstMs = Date.now() - 100 * HOUR_MS
 let store: TestStore
@@ -24,7 +26,7 @@ let cluster: TestCluster
 
 beforeAll(async () => {
   store = await startTestStore()
-  cluster = await startTestCluster({ settings: { ...store.settings, 'gregor.tier.prefix': 'a team/kafka+(é)' } })
+  cluster = await startTestCluster({ settings: { ...store.settings, 'gregor.tier.prefix': PREFIX } })
 }, 180_000)
 afterAll(async () => {
   await cluster?.dispose()
@@ -139,9 +141,7 @@ describe('a topic with nine tenths in the bucket', () => {
   test('gregor.tier.prefix: all objects lie under it, in the folder of the cluster', async () => {
     const { clusterId } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.describeCluster())
     const keys = (await listAll(store.bucket, '')).map(({ key }) => key)
-    expect(keys.filter((key) => !key.startsWith(`a team/kafka+(é)/${clusterId}/`))).toEqual([
-      'a team/kafka+(é)/gregor-cluster.json'
-    ])
+    expect(keys.filter((key) => !key.startsWith(`${PREFIX}/${clusterId}/`))).toEqual([`${PREFIX}/gregor-cluster.json`])
     expect(keys.length).toBeGreaterThan(10)
   })
 
@@ -237,6 +237,18 @@ describe('retention over both tiers', () => {
     await topic.set({ 'retention.ms': 94.5 * HOUR_MS })
     await expectStart(topic, 6)
   })
+})
+
+test('a second cluster with the same prefix is refused, and writes nothing', async () => {
+  const settings = { ...store.settings, 'gregor.tier.prefix': PREFIX }
+  const other = await startTestCluster({ brokers: 1, settings })
+  try {
+    const refusal = /belongs to the cluster \S+, and this is the cluster (\S+)\. Give each/
+    const [, id] = await until('it says why', () => refusal.exec(other.output.map(({ line }) => line).join('\n')))
+    expect(await listAll(store.bucket, `${PREFIX}/${id}`)).toEqual([])
+  } finally {
+    await other.dispose()
+  }
 })
 
 describe('the adapter and a real store', () => {

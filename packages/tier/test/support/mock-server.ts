@@ -7,7 +7,7 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { openS3Bucket, type S3Bucket, type S3Options } from '../../src/io/s3-bucket.ts'
 import type { S3Settings } from '../../src/s3/address.ts'
 
-export interface Seen extends Pick<IncomingMessage, 'method' | 'url' | 'headers'> {
+interface Seen extends Pick<IncomingMessage, 'method' | 'url' | 'headers'> {
   readonly body: Buffer
   /** That of the client: one for each connection. */
   readonly port: number | undefined
