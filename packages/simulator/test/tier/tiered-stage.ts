@@ -83,7 +83,11 @@ export const offsetsIn = (data: Pick<PartitionData, 'records'> | undefined): num
   Array.from(batchesOf(data?.records ?? Buffer.alloc(0)), ({ baseOffset }) => baseOffset)
 
 export function recordsIn({ records }: PartitionData): KafkaRecord[] {
-  return records === null ? [] : [...batchesOf(records)].flatMap((batch) => [...recordsOf(records, batch)])
+  return records === null
+    ? []
+    : [...batchesOf(records)].flatMap(({ position }) => [
+        ...recordsOf(records, { at: position, decompressedBytesMax: 1 << 20 })
+      ])
 }
 
 /** The answers that a consumer gets from offset 0 up to `end`. */
