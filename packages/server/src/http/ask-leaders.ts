@@ -29,12 +29,18 @@ export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
   return [...new Set(leaders)].filter((leader) => leader >= 0)
 }
 
-/** Asks brokers in the name of the caller. `missing` says why some have not answered. */
+interface Gathered<Answer> {
+  readonly answers: readonly Answer[]
+  /** Why some brokers have given none. */
+  readonly missing: readonly string[]
+}
+
+/** Asks brokers in the name of the caller. */
 export async function askEach<Answer>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
   url: string
-): Promise<{ readonly answers: Answer[]; readonly missing: string[] }> {
+): Promise<Gathered<Answer>> {
   const missing: string[] = []
   const ask = async (broker: number): Promise<Answer[]> => {
     try {
