@@ -1,7 +1,6 @@
-import { addOperatorCommands } from '@gregor/cli'
+import { addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
-import type { MigrateOptions } from './migrate-command.ts'
 import { version } from './version.ts'
 
 /** The exit code for an invalid command line. */
@@ -56,16 +55,7 @@ export function gregorProgram(): Command {
       const { runDevCluster } = await import('./dev/command.ts')
       process.exitCode = await runDevCluster(options, (line) => console.log(line))
     })
-  program
-    .command('migrate')
-    .description('take over the folders of a stopped Apache Kafka node, and leave them unchanged')
-    .requiredOption('--from <file>', 'the server.properties of that node')
-    .option('--dry-run', 'check everything and say what would be, without building anything')
-    .option('--json', 'print one JSON document')
-    .action(async (options: MigrateOptions) => {
-      const { runMigrate } = await import('./migrate-command.ts')
-      process.exitCode = await runMigrate(options)
-    })
+  addMigrate(program, async (options) => (await import('./migrate-command.ts')).runMigrate(options))
   addOperatorCommands(program)
   return program
 }

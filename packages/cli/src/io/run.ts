@@ -73,7 +73,7 @@ export async function runOnCluster(
 }
 
 /** The code for TLS is loaded only where it is asked for. */
-async function securityOf(commandConfig: string): Promise<ClientSecurity> {
+export async function securityOf(commandConfig: string): Promise<ClientSecurity> {
   const { readCommandConfig } = await import('./command-config.ts')
   return readCommandConfig(commandConfig)
 }
