@@ -20,9 +20,9 @@ export class Stage {
   readonly cluster: SimCluster
   readonly #client: Client
 
-  private constructor(nodeCount: number, settings: Readonly<Record<string, string | number>>) {
+  private constructor(nodeCount: number, settings: Readonly<Record<string, string | number>>, seed: number) {
     this.cluster = new SimCluster({
-      seed: 1,
+      seed,
       nodeCount,
       network: {
         delayMs: { least: 1, most: 1 },
@@ -44,8 +44,14 @@ export class Stage {
     this.#client = new Client(this.cluster.clientWorld('client'), { name: 'client', topics: [] })
   }
 
-  static async start(settings: Readonly<Record<string, string | number>> = {}, nodeCount = 1): Promise<Stage> {
-    const stage = new Stage(nodeCount, settings)
+  /** Another `seed` gives other ids. `objects` are in the bucket from the beginning. */
+  static async start(
+    settings: Readonly<Record<string, string | number>> = {},
+    nodeCount = 1,
+    { seed = 1, objects = new Map<string, Buffer>() } = {}
+  ): Promise<Stage> {
+    const stage = new Stage(nodeCount, settings, seed)
+    for (const [key, bytes] of objects) stage.cluster.bucket.objects.set(key, bytes)
     for (const node of stage.cluster.nodes) node.boot()
     await stage.until(() => stage.cluster.allServe)
     return stage
