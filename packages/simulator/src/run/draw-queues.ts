@@ -8,7 +8,7 @@ import type { Draw } from './drawn.ts'
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
 /** Drawn apart, so that runs without queues are what they would be without this. */
-export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.12)
+export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
 /**
  * The same cluster with share groups in the place of consumer groups and their transactions. Its trouble lasts longer, because

@@ -10,6 +10,7 @@ import {
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import type { ClientProcess } from '../../client/client-process.ts'
+import type { Leadership } from '../../client/cluster-view.ts'
 import { goodBeginning } from '../../client/good-beginning.ts'
 import { checkCode } from '../../history/codes.ts'
 import type { LogRecord } from '../history.ts'
@@ -46,7 +47,7 @@ export class LogCopy {
   async deleteAllBut(kept: number): Promise<void> {
     const process = this.#process
     const offset = this.endOffset - kept
-    const leaderId = this.#leaderId
+    const { leaderId } = this.#leadership
     if (offset <= 0 || leaderId < 0) return
     const nowMs = process.world.clock.wallMs()
     for (const record of this.records.values()) {
@@ -61,9 +62,12 @@ export class LogCopy {
   /** Resolves with the high watermark; Infinity = nobody has told it. */
   async #fetch(): Promise<number> {
     const process = this.#process
-    const leaderId = this.#leaderId
+    // Without the epoch a former leader would answer as a follower, with a high watermark that lags.
+    const { leaderId, leaderEpoch: currentLeaderEpoch } = this.#leadership
     if (leaderId < 0) return Infinity
-    const partitions = [{ partition: this.#partition, fetchOffset: this.endOffset, partitionMaxBytes: 1 << 20 }]
+    const partitions = [
+      { partition: this.#partition, currentLeaderEpoch, fetchOffset: this.endOffset, partitionMaxBytes: 1 << 20 }
+    ]
     const topics = [{ topic: this.#topic, topicId: process.client.view.topicId(this.#topic), partitions }]
     const message = { maxWaitMs: 0, minBytes: 0, sessionId: 0, sessionEpoch: -1, topics }
     const response = await process.ask(leaderId, { api: FetchApi, version: 13, message })
@@ -91,7 +95,7 @@ export class LogCopy {
     }
   }
 
-  get #leaderId(): number {
-    return this.#process.client.view.leadership(this.#topic, this.#partition)?.leaderId ?? -1
+  get #leadership(): Leadership {
+    return this.#process.client.view.leadership(this.#topic, this.#partition) ?? { leaderId: -1, leaderEpoch: -1 }
   }
 }
