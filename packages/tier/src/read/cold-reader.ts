@@ -108,12 +108,15 @@ export class ColdReader implements ColdRecords {
     const { services, log, onProblem } = this.#options
     services.meters.of(log.identity.topic).fetchErrors.inc()
     onProblem(error)
-    this.#pause ??= new Promise<void>((resolve) => void services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
-      // Another leader may have deleted the object, and one with the same records may be there (redpanda#15422).
-      .then(() => (error instanceof BucketError && error.fault === 'missing' ? this.#list() : undefined))
-      .catch(() => {})
-      .finally(() => (this.#pause = undefined))
+    this.#pause ??= this.#rest(error instanceof BucketError && error.fault === 'missing')
     return this.#pause
+  }
+
+  /** Another leader may have deleted an object that is missing, and one with the same records may be there (redpanda#15422). */
+  async #rest(listsAgain: boolean): Promise<void> {
+    await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
+    if (listsAgain) await this.#list().catch(() => {})
+    this.#pause = undefined
   }
 
   async #read(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
