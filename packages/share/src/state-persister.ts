@@ -130,7 +130,10 @@ export class StatePersister {
       const outcome = await call()
       if (this.#closedBy !== undefined) return undefined
       const fencing = FENCINGS.get(outcome.errorCode)
-      if (fencing !== undefined) return void onFenced(fencing)
+      if (fencing !== undefined) {
+        onFenced(fencing)
+        return undefined
+      }
       this.problem = outcome.errorCode === ErrorCode.NONE ? undefined : problemOf(outcome)
       if (this.problem === undefined) return outcome
       if (failures === 1)

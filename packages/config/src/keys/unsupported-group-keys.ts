@@ -2,8 +2,8 @@ import type { ConfigKey } from '../config-key.ts'
 import { keyRows, type KeyRow } from './key-rows.ts'
 
 /** Group configs of Apache Kafka for kinds of groups that Gregor does not have yet. Each takes its default only. */
-export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
-  ...group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
+export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
+  group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
     ['streams.assignment.interval.ms', 'int', 1_000, { brokerDefault: 'group.streams.assignment.interval.ms' }],
     ['streams.assignor.name', 'string', undefined, { brokerDefault: 'group.streams.assignors' }],
     ['streams.heartbeat.interval.ms', 'int', 5_000, { brokerDefault: 'group.streams.heartbeat.interval.ms' }],
@@ -12,7 +12,7 @@ export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.
     ['streams.rack.aware.assignment.tags', 'list', [], { brokerDefault: 'group.streams.rack.aware.assignment.tags' }],
     ['streams.session.timeout.ms', 'int', 45_000, { brokerDefault: 'group.streams.session.timeout.ms' }]
   ])
-])
+)
 
 function group(unsupported: string, rows: readonly KeyRow[]): [string, ConfigKey][] {
   return keyRows({ unsupported }, rows)

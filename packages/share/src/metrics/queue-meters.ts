@@ -2,11 +2,16 @@ import type { Counter, Logger, MetricDefinition, Metrics, Summary } from '@grego
 import type { Acknowledgement } from '../core/acknowledgements.ts'
 import { stallOf } from '../core/deliver.ts'
 import { sizeOf } from '../core/record-range.ts'
-import type { Cause, ShareObserver } from '../core/share-state.ts'
-import type { SharePartition } from '../share-partition.ts'
+import type { Cause, ShareObserver, ShareState } from '../core/share-state.ts'
 import { shareMetrics } from './share-metrics.ts'
 
 type Labels = Readonly<Record<string, string>>
+
+interface MeasuredPartition {
+  readonly state: ShareState | undefined
+  readonly persister: { readonly problem: string | undefined }
+  readonly lacksMemory: boolean
+}
 
 /** By their type; gaps are not counted. */
 const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
@@ -15,7 +20,7 @@ const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
 
 /** The metrics of one topic in one share group. */
 export class QueueMeters implements ShareObserver {
-  readonly partitions = new Set<SharePartition>()
+  readonly partitions = new Set<MeasuredPartition>()
   readonly loadTimeMs: Summary
   readonly readTimeMs: Summary
   readonly #metrics: Metrics

@@ -150,7 +150,10 @@ export class Leader {
     }
     return {
       configOf,
-      create: (name) => Promise.resolve(void this.addTopic(name, { 'errors.deadletterqueue.group.enable': true })),
+      create: (name) => {
+        this.addTopic(name, { 'errors.deadletterqueue.group.enable': true })
+        return Promise.resolve(undefined)
+      },
       write: ({ name }, partition, batch) => {
         const errorCode =
           batch.length > configOf(name)['max.message.bytes'] ? ErrorCode.MESSAGE_TOO_LARGE : this.letterCode

@@ -1,9 +1,17 @@
+import type { Clock } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
 import { errorInfo } from '@gregor/protocol'
 import { AcknowledgeType } from '../../src/core/acknowledgements.ts'
-import { type PartitionAnswer, shareAcknowledge, shareFetch } from '../../src/index.ts'
+import { type PartitionAnswer, shareAcknowledge, shareFetch, type SharePartitionManager } from '../../src/index.ts'
 import type { FetchLimits } from '../../src/share-fetch.ts'
 import type { FetchRequest, ShareAnswer } from '../../src/share-requests.ts'
-import type { Leader } from './leader.ts'
+
+interface Leader {
+  readonly manager: SharePartitionManager
+  readonly time: Clock
+  readonly key: SharePartitionKey
+  readonly logs: ReadonlyMap<SharePartitionKey, unknown>
+}
 
 export type Verdict = keyof typeof AcknowledgeType
 type Fetch = Partial<FetchLimits> & { readonly waitMs?: number; readonly request?: Partial<FetchRequest> }

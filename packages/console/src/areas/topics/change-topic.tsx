@@ -43,8 +43,8 @@ export function DeleteTopic({
     >
       {undeleteMs > 0 ? (
         <Callout tone="warn">
-          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> brings back what the bucket has. Newer
-          records and the offsets that groups have in the topic are deleted for ever.
+          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> brings back what the bucket has.
+          Newer records and the offsets that groups have in the topic are deleted for ever.
         </Callout>
       ) : (
         <Callout tone="warn">
