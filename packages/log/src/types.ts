@@ -12,7 +12,10 @@ import type {
 import type { BrokerConfigValues } from '@gregor/config'
 import type { BatchRules, RecordError } from '@gregor/protocol'
 import type { LogConfig } from './log-config.ts'
+import type { AbortedTransaction } from './producers/aborted-transaction.ts'
 import type { TieredLog } from './tier/types.ts'
+
+export type { AbortedTransaction }
 
 /** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
@@ -105,17 +108,6 @@ export interface ActiveProducer {
   readonly coordinatorEpoch: number
   /** -1 = no transaction is open. */
   readonly currentTransactionStartOffset: Offset
-}
-
-/** An aborted transaction. Its records are hidden from read_committed consumers. */
-export interface AbortedTransaction {
-  readonly producerId: ProducerId
-  /** Offset of its first record in this partition. */
-  readonly firstOffset: Offset
-  /** Offset of its end marker. */
-  readonly lastOffset: Offset
-  /** The last stable offset after the marker was appended. */
-  readonly lastStableOffset: Offset
 }
 
 /** The state of a producer's transaction in a partition. */

@@ -1,6 +1,6 @@
 import type { Offset, TimestampMs } from '@gregor/base'
 import type { EpochStart } from '../checkpoint.ts'
-import type { AbortedTransaction } from '../types.ts'
+import type { AbortedTransaction } from '../producers/aborted-transaction.ts'
 
 export interface LocalSegment {
   readonly baseOffset: Offset
