@@ -112,13 +112,24 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })
 
+/** The first ACL of a resource closes it to everybody else. */
+async function giveToBob(...resource: readonly string[]): Promise<void> {
+  expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
+}
+
+const ask = (rest: string, method = 'GET'): Promise<Response> =>
+  fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${rest}`, { method })
+
 test('the reports need the right to describe the topic, and the cluster', async () => {
-  const ask = (query: string) => fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${query}`)
-  const giveToBob = async (...resource: readonly string[]) =>
-    expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
   await giveToBob('--topic', 'orders')
   await until('the topic is closed', async () => (await ask('?topic=orders')).status === 403)
   expect(await (await ask('')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
   await giveToBob('--cluster')
   await until('the cluster is closed', async () => (await ask('')).status === 403)
+})
+
+test('restore needs rights on the cluster, and undelete on the cluster or the topic', async () => {
+  const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
+  const answers = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
+  expect(answers.map(({ status }) => status)).toEqual([403, 403, 404])
 })

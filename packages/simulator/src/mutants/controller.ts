@@ -94,8 +94,8 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: 'controller-elects-anyone',
     in: 'elect',
-    find: 'const anyone = rules.unclean ? first(replicas) : undefined;',
-    replace: 'const anyone = first(replicas);',
+    find: 'const anyone = rules.unclean ? (first(lastKnownElr) ?? first(replicas)) : undefined;',
+    replace: 'const anyone = first(lastKnownElr) ?? first(replicas);',
     breaks: 'A replica that may lack acknowledged records leads without unclean elections being allowed.',
     bug: 'B18',
     violates: ['P3', 'P7']
