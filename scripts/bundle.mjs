@@ -12,6 +12,7 @@ import { bundleConsole } from './bundle/console.mjs'
 import { groups } from './bundle/groups.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
+import { ownCopies } from './bundle/own-copies.mjs'
 import { shrinkLibraries } from './bundle/shrink-libraries.mjs'
 
 const require = createRequire(import.meta.url)
@@ -76,6 +77,7 @@ async function merge(input) {
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
+      ownCopies,
       licenses('licenses.txt'),
       shrinkLibraries({ except: ['broker', 'cli', 'host'] }),
       { name: 'maps-of-the-compiler', load: withMap }

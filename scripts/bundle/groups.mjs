@@ -6,7 +6,7 @@ function compiled(...beginnings) {
 const core = compiled(
   '(?:base|config|protocol|log)/',
   'tls/(?!forge|jks|pkcs12)',
-  'metadata/acls',
+  'metadata/(?:acls|balance/copy-bytes)',
   'migrate/(?:marker|io/(?:start|markers|scan-file))',
   'broker/network/log-limiter',
   'server/config',
@@ -27,7 +27,7 @@ export const groups = [
   // What a process needs that starts brokers and is none.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The library for Parquet stays with the one command that needs it.
-  { name: 'operator', test: compiled('cli/(?!program/|index|commands/export/)') },
+  { name: 'operator', test: compiled('cli/(?!program/|index|commands/export/|.*\\?command-line)') },
   // A node without gRPC, LevelDB and Prometheus. Clusters inside tests need no more, and load it in half the time.
   { name: 'node', test: compiled('server/node/node.js', 'broker/io/kafka-listener', 'rpc/(?:generated|raft-codec)') },
   // Shared by the command and by applications.

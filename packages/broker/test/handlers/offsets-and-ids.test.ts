@@ -42,9 +42,10 @@ describe('ListOffsets', () => {
     expect(topics[0]!.partitions[0]!.errorCode).toBe(errorCode)
   })
 
-  test('there are no tiered offsets', async () => {
-    const { topics } = await withTopic().call(ListOffsetsApi, 11, listing({ partitionIndex: 0, timestamp: -5 }))
-    expect(topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, offset: -1, timestamp: -1, leaderEpoch: -1 })
+  test.each([-4, -5, -6])('asks the log for the offset of the tier that %i means', async (timestamp) => {
+    const harness = withTopic()
+    await harness.call(ListOffsetsApi, 11, listing({ partitionIndex: 0, timestamp }))
+    expect(harness.replicas.listed).toMatchObject([{ partition: 0, timestamp }])
   })
 
   test('a partition named twice, and one that is not there', async () => {

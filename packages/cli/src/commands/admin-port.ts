@@ -1,5 +1,7 @@
+import { parseAddress } from '@gregor/base'
 import type { Address } from '../client/address.ts'
 import type { Cluster } from '../client/cluster.ts'
+import { usageError } from '../faults.ts'
 import type { Session } from '../session.ts'
 import { brokerValues } from './broker-values.ts'
 
@@ -19,4 +21,12 @@ export async function* adminServers({ cluster }: Session): AsyncGenerator<AdminS
     const port = await adminPort(cluster, id)
     if (port !== undefined) yield { id, host, port }
   }
+}
+
+/** The admin server that the option `--admin` names. */
+export function adminIn({ admin }: { readonly admin?: string }): Address | undefined {
+  if (admin === undefined) return undefined
+  const address = parseAddress(admin)
+  if (address !== undefined && address.host !== '') return address
+  throw usageError(`--admin ${admin}: expected host:port, as in 127.0.0.1:9644`)
 }

@@ -1,6 +1,4 @@
-import { parseAddress } from '@gregor/base'
-import { type Command, InvalidArgumentError } from 'commander'
-import type { Address } from '../client/address.ts'
+import type { Command } from 'commander'
 import type { RecoveryFlags } from '../commands/recovery/ask-broker.ts'
 import type { RestoreFlags } from '../commands/recovery/restore.ts'
 import type { ClusterOptions } from '../io/run.ts'
@@ -34,10 +32,4 @@ const withRecoveryOptions = (command: Command): Command =>
   command
     .option('--dry-run', 'only show what would come back')
     .option('--accept-loss', 'where the bucket lacks objects, give up the records before them')
-    .option('--admin <host:port>', 'the admin server of a broker; default: the first one that answers', address)
-
-function address(text: string): Address {
-  const parsed = parseAddress(text)
-  if (parsed === undefined) throw new InvalidArgumentError('Expected host:port, as in 127.0.0.1:9644.')
-  return parsed
-}
+    .option('--admin <host:port>', 'the admin server of a broker; default: the first one that answers')

@@ -1,5 +1,5 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
-import { parseSpan, spanWords } from '../commands/time.ts'
+import { parseSpan, spanWords } from '../format/span.ts'
 import { duration } from '../format/units.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import type { Report } from '../report.ts'

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { parseSpan, parseTime, spanWords } from '@gregor/cli/commands/time'
+import { parseTime } from '@gregor/cli/commands/time'
+import { parseSpan, spanWords } from '@gregor/cli/format/span'
 import { CommandError } from '@gregor/cli/faults'
 import type { HttpError, HttpRequest } from '@gregor/http'
 import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/schemas'

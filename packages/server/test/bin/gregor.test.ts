@@ -123,7 +123,8 @@ describe('what the gregor command loads', () => {
     const loaded = new Set([entry])
     for (const name of loaded) {
       const text = readFileSync(join(repository, 'dist', `${name}.cjs`), 'utf8')
-      for (const [, other] of text.matchAll(/^(?:const \S+ = )?require\("\.\/(.+)\.cjs"\)/gm)) loaded.add(other!)
+      // What follows an arrow is loaded only when it is needed.
+      for (const [, other] of text.matchAll(/(?<!=> ?)require\("\.\/([\w.-]+)\.cjs"\)/g)) loaded.add(other!)
     }
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
   })

@@ -1,13 +1,12 @@
 import { addressText } from '@gregor/base'
-import type { Address } from '../../client/address.ts'
 import { CommandError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
-import { adminServers } from '../admin-port.ts'
+import { adminIn, adminServers } from '../admin-port.ts'
 
 export interface RecoveryFlags {
   readonly dryRun?: true
   readonly acceptLoss?: true
-  readonly admin?: Address
+  readonly admin?: string
 }
 
 /** The broker may list millions of objects. */
@@ -24,9 +23,10 @@ export function queryOf({ dryRun, acceptLoss }: RecoveryFlags, topics: readonly 
 /** A broker does the work, so the command needs no credentials for the bucket. This takes the first admin server that answers. */
 export async function askBroker<Answer>(
   session: Session,
-  { admin }: RecoveryFlags,
+  flags: RecoveryFlags,
   { method, path, query }: { readonly method: 'GET' | 'POST'; readonly path: string; readonly query: URLSearchParams }
 ): Promise<Answer> {
+  const admin = adminIn(flags)
   // Another cluster on the same host may have the port.
   query.set('cluster', (await session.cluster.metadata([])).clusterId ?? '')
   const url = `${path}?${query.toString()}`

@@ -1,8 +1,7 @@
-import { parseAddress } from '@gregor/base'
-import type { Address } from '../../client/address.ts'
 import { CommandError, usageError } from '../../faults.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
+import { adminIn } from '../admin-port.ts'
 import { explainPartition, parseName } from './why.ts'
 import { explainQueue } from './why-queue.ts'
 import { explainRecord } from './why-record.ts'
@@ -29,11 +28,4 @@ export async function explain(session: Session, name: string | undefined, option
   const question = { group: group ?? topic, topic, partition }
   if (offset === undefined) return explainQueue(session, question, admin)
   return explainRecord(session, { ...question, offset: Number(offset) }, admin)
-}
-
-function adminIn({ admin }: WhyOptions): Address | undefined {
-  if (admin === undefined) return undefined
-  const address = parseAddress(admin)
-  if (address !== undefined && address.host !== '') return address
-  throw usageError(`--admin ${admin}: expected host:port, as in 127.0.0.1:9644`)
 }
