@@ -29,6 +29,8 @@ const compiled = (path) => join(root, 'packages', path)
 const beside = Object.keys(require('../package.json').dependencies)
 /** Used by calls of grpc-js that nobody makes here. */
 const unused = ['@grpc/proto-loader']
+/** node-forge loads all its parts, and reading key stores needs none of these. */
+const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
 
 await merge({
   cli: compiled('server/dist/cli.js'),
@@ -77,6 +79,7 @@ async function merge(input) {
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
+      { name: 'what-stays-empty', load: (id) => (unusedOfForge.test(id) ? '' : null) },
       ownCopies,
       licenses('licenses.txt'),
       shrinkLibraries({ except: ['broker', 'cli', 'host'] }),

@@ -138,3 +138,17 @@ describe('what the gregor command loads', () => {
     expect(run.others.filter((file) => reflection.test(file))).toEqual([])
   })
 })
+
+// The merged code has only a part of the library for them.
+test.each([
+  ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
+  ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
+  ['old.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
+  ['rsa.jks', "require('./dist/jks-store.cjs').readJksStore(bytes, { store: 'changeit', key: 'keypass' })"]
+])('the merged code opens the key store %s', (name, read) => {
+  const script = `const bytes = fs.readFileSync('packages/tls/test/stores/${name}')
+    const [{ key, chain }] = ${read}.identities()
+    chain[0].checkPrivateKey(key)`
+  const { stdout, stderr } = spawnSync(process.execPath, ['--print', script], { cwd: repository, encoding: 'utf8' })
+  expect({ stdout, stderr }).toEqual({ stdout: 'true\n', stderr: '' })
+})
