@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { parquetReadObjects } from 'hyparquet'
 import type { Producer } from 'kafkajs'
 import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { blocksOf } from '../docs/blocks.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { run, type RunResult } from '../support/run.ts'
@@ -22,6 +23,7 @@ let store: TestStore
 let proxy: FaultyProxy
 let cluster: TestCluster
 let producer: Producer
+let topic: TieredTopic
 
 beforeAll(async () => {
   store = await startTestStore()
@@ -39,7 +41,7 @@ beforeAll(async () => {
       'allow.everyone.if.no.acl.found': 'true'
     }
   })
-  const topic = await new TieredTopic(cluster, store, 'orders').create([[1], [1]], { 'local.retention.ms': 1 })
+  topic = await new TieredTopic(cluster, store, 'orders').create([[1], [1]], { 'local.retention.ms': 1 })
   producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'shop', idempotent: true })
   await producer.connect()
   await write(['a', 'b'], 'commit')
@@ -110,6 +112,20 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
   expect((await gregor('doctor')).stdout).toMatch(/^PROBLEM +bucket: uploads fail in orders-0 .*is full/m)
   proxy.treat = pass
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
+})
+
+test('the way out that the manual shows keeps new records, and empties the bucket', async () => {
+  const page = readFileSync(join(repository, 'docs/tiered-storage.md'), 'utf8')
+  const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Get out again'))).map(({ text }) =>
+    text.split(' ').slice(1)
+  )
+  await until('only the bucket has the records', async () => (await topic.offset('localStart')) === 9)
+  expect(await gregor(...stopUploads!)).toMatchObject({ code: 0 })
+  await write(['e'], 'commit')
+  expect(await exported('both')).toEqual(['0 a', '1 b', '5 c', '7 d', '9 e'])
+  expect(await gregor(...turnOff!)).toMatchObject({ code: 0 })
+  await until('the bucket is empty', async () => (await topic.keys()).length === 0, 60_000)
+  expect(await exported('local')).toEqual(['9 e'])
 })
 
 /** The first ACL of a resource closes it to everybody else. */
