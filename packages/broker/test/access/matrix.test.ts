@@ -56,7 +56,7 @@ async function ask(
   harness.controller.answers.set(api.key, sampleMessage(response, version, topicId))
   await new Promise(setImmediate)
   prepare(harness)
-  one.before?.(harness)
+  await one.before?.(harness)
   const effects = () => {
     const { replicas, controller, cluster } = harness
     return (

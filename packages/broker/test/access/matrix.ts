@@ -15,7 +15,7 @@ export interface Case {
   /** Changes the sample request. */
   readonly ask?: (message: Message) => Message
   /** What must be there for the request to come as far as its topics. */
-  readonly before?: (harness: Harness) => void
+  readonly before?: (harness: Harness) => void | Promise<void>
   readonly versions?: { readonly min?: number; readonly max?: number }
 }
 
@@ -77,6 +77,11 @@ const inShareSession: readonly Case[] = [
     })
   }
 ]
+
+async function withShareGroup({ cluster: metadata, groups }: Harness): Promise<void> {
+  metadata.replay([featureRecord(shareVersion, 1)])
+  await groups.shareGroups.alterOffsets({ groupId: 'a', topics: [] })
+}
 
 const matrix: Readonly<Record<string, readonly Case[]>> = {
   Produce: [{ needs: [topic.write] }, { needs: [transactionalId.write, topic.write], ask: withTransaction }],
@@ -165,8 +170,8 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   ShareFetch: inShareSession,
   ShareAcknowledge: inShareSession,
   DescribeShareGroupOffsets: only(group.describe, topic.describe),
-  AlterShareGroupOffsets: only(group.read, topic.read),
-  DeleteShareGroupOffsets: only(group.delete, topic.read),
+  AlterShareGroupOffsets: [{ needs: [group.read, topic.read], before: withShareGroup }],
+  DeleteShareGroupOffsets: [{ needs: [group.delete, topic.read], before: withShareGroup }],
   AddRaftVoter: only(cluster.alter),
   RemoveRaftVoter: only(cluster.alter)
 }

@@ -66,7 +66,11 @@ export const describeShareGroupOffsetsAccess = allOf(
   describedTopicsAccess
 )
 
-const changedTopics = { items: 'topics', answers: 'responses' } as const
+/** The coordinator is asked even if every topic is refused: as in Kafka, an error of the group comes first, and alone. */
+const changedTopics = { items: 'topics', answers: 'responses', always: true } as const
+
+const groupErrorAlone = <Response extends { readonly errorCode: number }>(response: Response): Response =>
+  response.errorCode === ErrorCode.NONE ? response : { ...response, responses: [] }
 
 const alteredTopicsAccess: Access<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponseInput> = {
   needs: [{ rights: [topic.read] }],
@@ -79,7 +83,10 @@ const alteredTopicsAccess: Access<AlterShareGroupOffsetsRequest, AlterShareGroup
         partitions: partitions.map(({ partitionIndex }) => ({ ...failure, partitionIndex }))
       }))
     })
-    return splitItems({ ...call, refuse }, changedTopics, ({ topicName }) => call.client.check(topic.read, topicName))
+    const answer = splitItems({ ...call, refuse }, changedTopics, ({ topicName }) =>
+      call.client.check(topic.read, topicName)
+    )
+    return withResponse(answer, groupErrorAlone)
   }
 }
 
@@ -95,7 +102,10 @@ const deletedTopicsAccess: Access<DeleteShareGroupOffsetsRequest, DeleteShareGro
       errorCode: ErrorCode.NONE,
       responses: topics.map(({ topicName }) => ({ ...failure, topicName, topicId: ZERO_TOPIC_ID }))
     })
-    return splitItems({ ...call, refuse }, changedTopics, ({ topicName }) => call.client.check(topic.read, topicName))
+    const answer = splitItems({ ...call, refuse }, changedTopics, ({ topicName }) =>
+      call.client.check(topic.read, topicName)
+    )
+    return withResponse(answer, groupErrorAlone)
   }
 }
 
