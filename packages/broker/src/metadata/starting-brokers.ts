@@ -1,5 +1,5 @@
 import type { BrokerEpoch, BrokerId, Clock, Scheduler } from '@gregor/base'
-import type { MetadataImage, PartitionImage } from '@gregor/metadata'
+import type { PartitionImage } from '@gregor/metadata'
 import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
@@ -60,12 +60,11 @@ export class StartingBrokers {
       this.#selfExpectedUntilMs
     )
     if (untilMs <= nowMs) return false
-    const haveLeaders = (image: MetadataImage): boolean => {
+    const haveLeaders = (): boolean => {
       const laterMs = this.#ports.clock.monotonicMs()
       if (this.#selfExpectedUntilMs > laterMs) return false
       for (let last = leaderless.at(-1); last !== undefined; last = leaderless.at(-1)) {
-        const now = image.partition(last.topicId, last.partition)
-        if (now !== undefined && this.#leaderExpectedUntilMs(now) > laterMs) return false
+        if (this.#leaderExpectedUntilMs(last) > laterMs) return false
         leaderless.pop()
       }
       return true
@@ -113,10 +112,13 @@ export class StartingBrokers {
 
   /**
    * Until when a broker that can lead the partition is expected; 0 = the partition has a leader, or no such broker is expected.
+   * Callers may hold the partition as it was before a wait, so it is looked up again.
    */
-  #leaderExpectedUntilMs({ leader, isr, elr, lastKnownElr }: PartitionImage): number {
-    if (this.#ports.metadata.image.brokers.get(leader)?.fenced === false) return 0
-    const eligible = [...isr, ...elr, ...lastKnownElr]
+  #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
+    const { image } = this.#ports.metadata
+    const now = image.partition(topicId, partition)
+    if (now === undefined || image.brokers.get(now.leader)?.fenced === false) return 0
+    const eligible = [...now.isr, ...now.elr, ...now.lastKnownElr]
     return Math.max(0, ...eligible.map((broker) => this.#expectedUntilMs.get(broker) ?? 0))
   }
 }

@@ -1,9 +1,10 @@
 import { BrokerId, NO_BROKER } from '@gregor/base'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import { DescribeTopicPartitionsApi } from '@gregor/protocol/messages/describe-topic-partitions'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
+import { StartingBrokers } from '../../src/metadata/starting-brokers.ts'
 import { Harness } from '../support/harness.ts'
 
 const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -121,6 +122,18 @@ describe('nobody waits', () => {
     broker2Serves(harness)
     harness.cluster.fence(2, -1)
     expect(await questions.Metadata(harness, 'of-2')).toBe(NO_BROKER)
+  })
+
+  // A snapshot replaces the whole image, and a request may still hold the partitions of the old one.
+  test('for a partition that had no leader in an older image', async () => {
+    const harness = restarted()
+    const starting = new StartingBrokers({ ...harness.ports, nodeId: BrokerId(1) })
+    const old = [...harness.cluster.image.topicByName('of-2')!.partitions]
+    unfence(harness, 1)
+    broker2Serves(harness)
+    const partitions = jest.fn((): typeof old => []).mockReturnValueOnce(old)
+    await starting.awaitLeaders(partitions)
+    expect(partitions).toHaveBeenCalledTimes(1)
   })
 
   test('in a cluster in which nothing starts', async () => {
