@@ -181,9 +181,6 @@ public class Moving {
         for (var member : members.values()) member.close();
         transactional.close();
         idempotent.close();
-        // It has seen leader epochs that Kafka has not.
-        admin.close();
-        admin = Admin.create(settings());
     }
 
     private static List<String> read(List<TopicPartition> partitions, String isolation) {
@@ -204,6 +201,10 @@ public class Moving {
 
     /** All that clients can see, in lines. */
     private static void dump() throws Exception {
+        // An admin client that has seen the cluster start may know only some brokers. Its listTransactions then throws, whoever
+        // serves it (AllBrokersStrategy: "Unexpected key set"). After Gregor it also knows leader epochs that Kafka has not.
+        admin.close();
+        admin = Admin.create(settings());
         var lines = new TreeSet<String>();
         lines.add("cluster " + admin.describeCluster().clusterId().get());
         var names = admin.listTopics().names().get();
