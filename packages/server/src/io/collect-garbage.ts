@@ -1,7 +1,8 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { untilBeat } from '@gregor/base'
+import { type FileSystem, untilBeat } from '@gregor/base'
 import { CollectionPacer } from '../node/collection-pacer.ts'
+import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
 
 /** How often the memory of buffers is checked: seldom while they use little. */
@@ -23,10 +24,34 @@ export function limitBuffers(bytesMax: number): void {
   look()
 }
 
+/** The same files, whose reads leave little garbage. Before Node 24, V8 sees to that itself. */
+export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
+  if (Number.parseInt(process.versions.node) < 24) return fileSystem
+  const collect = garbageCollector()
+  const pacer = new YoungPacer(bufferBytes)
+  return {
+    ...fileSystem,
+    async open(path, mode) {
+      const file = await fileSystem.open(path, mode)
+      const read: typeof file.read = (target, position) => {
+        if (pacer.isDue(target.length)) collect({ type: 'minor' })
+        return file.read(target, position)
+      }
+      return { ...file, read }
+    }
+  }
+}
+
+type Collect = (options?: { readonly type: 'minor' }) => void
+
+let exposed: Collect | undefined
+
 /** Runs the garbage collector for the calling thread. */
-export function garbageCollector(): () => void {
+export const garbageCollector = (): Collect => (exposed ??= exposeCollector())
+
+function exposeCollector(): Collect {
   setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
+  const collect = runInNewContext('gc') as Collect
   // The flag is one of the process, which may be an application's.
   setFlagsFromString('--no-expose-gc')
   return collect

@@ -11,6 +11,7 @@ import type { AdminHttp } from '../io/admin-http.ts'
 import { warnOfUnreachable } from '../io/advertised-check.ts'
 import { BatchPreparer } from '../io/batch-preparer.ts'
 import { checkPorts } from '../io/check-ports.ts'
+import { collectingAfterReads } from '../io/collect-garbage.ts'
 import { CompactionThread } from '../io/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
 import { type NodeTls, openTls } from '../io/open-tls.ts'
@@ -145,6 +146,7 @@ async function startOnFolders(
       config,
       takenOver,
       platform: hostPlatform({
+        ownsProcess,
         loggers,
         metrics,
         locks,
@@ -196,6 +198,7 @@ async function startOnFolders(
 }
 
 function hostPlatform({
+  ownsProcess,
   loggers,
   metrics,
   locks,
@@ -206,6 +209,7 @@ function hostPlatform({
   openTier,
   ...wrongClients
 }: Pick<PeerServerOptions, 'onUnexpectedClient' | 'onRefusedClient'> & {
+  readonly ownsProcess: boolean
   readonly loggers: LoggerTree
   readonly metrics: PrometheusMetrics
   readonly locks: FolderLocks
@@ -223,7 +227,7 @@ function hostPlatform({
     logger: loggers.root,
     loggers,
     metrics,
-    fileSystem: nodeFileSystem,
+    fileSystem: ownsProcess ? collectingAfterReads(nodeFileSystem) : nodeFileSystem,
     openFilesLimit: openFilesLimit(),
     fileOperationsMax: fileOperationsMax(logDirs),
     locks,

@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals'
+import { YoungPacer } from '../../src/node/young-pacer.ts'
+
+const MIB = 1024 * 1024
+
+/** Reads 4 MiB for each size of the buffers, in MiB. Returns those at which a collection was due. */
+function dueAt(sizes: readonly number[]): number[] {
+  let size = 0
+  const pacer = new YoungPacer(() => size * MIB)
+  return sizes.filter((next) => {
+    size = next
+    return pacer.isDue(4 * MIB)
+  })
+}
+
+test('young garbage is collected whenever reads have left 8 MiB of it', () => {
+  expect(dueAt([20, 24, 28, 24, 28, 32, 21])).toEqual([28, 32])
+})
+
+test('what stays in use is not collected again and again', () => {
+  expect(dueAt([20, 28, 29, 30, 35, 36])).toEqual([28, 36])
+})
+
+test('reads into the same buffer cause no collection', () => {
+  expect(dueAt([20, 20, 20, 20, 20])).toEqual([])
+})
+
+test('small reads count the buffers only now and then', () => {
+  let looks = 0
+  const pacer = new YoungPacer(() => looks++)
+  for (let read = 0; read < 2048; read++) pacer.isDue(4096)
+  expect(looks).toBe(2)
+})
