@@ -16,7 +16,10 @@ import { createTopic } from './topics.mjs'
 
 const SEGMENT_BYTES = 128 * 2 ** 20
 const UPLOAD_BYTES_PER_SECOND = 20e6
-const IDLE_MS = 5000
+/** About as long as the uploads take. */
+const IDLE_LOOKS = 30
+const FULL_CACHE_BYTES = 96 * 2 ** 20
+const brokers = { resourceType: 4, resourceName: '' }
 /** Timestamps of ListOffsets. */
 const specs = { localStart: -4, lastTiered: -5 }
 
@@ -47,10 +50,16 @@ export async function runTier({ profileFolder }) {
     await large.read()
     const local = await large.read()
     const uploadBytes = await memoryOfUpload(small, () => liveBytes(cluster, lines))
-    const idle = await spent(cluster, () => pause(IDLE_MS))
+    const idle = await spent(cluster, async () => {
+      for (let look = 0; look < IDLE_LOOKS; look++) await isUploaded(large)
+    })
     const busy = await spent(cluster, () => upload(large))
     const uploadCpuSeconds = busy.cpuSeconds - (idle.cpuSeconds / idle.seconds) * busy.seconds
     const cold = await readCold(small).then(() => readCold(large))
+    const cached = await large.read()
+    await setConfig(connection, brokers, 'remote.log.index.file.cache.total.size.bytes', String(FULL_CACHE_BYTES))
+    // A read in order finds nothing in a cache that is smaller than its partition.
+    const coldWhenFull = await large.read()
     return {
       'uploads, MB a second': rounded(large.bytes / busy.seconds / 1e6),
       'uploads at 20 MB/s, % of a core': rounded((100 * uploadCpuSeconds * UPLOAD_BYTES_PER_SECOND) / large.bytes),
@@ -58,8 +67,9 @@ export async function runTier({ profileFolder }) {
       'memory of an upload, MB': rounded(uploadBytes / 1e6),
       'reads from the disk, MB a second': rounded(local / 1e6),
       'reads from the bucket, MB a second': rounded(cold / 1e6),
-      'reads from the cache of the bucket, MB a second': rounded((await large.read()) / 1e6),
-      'from the bucket, times the speed from the disk': rounded(cold / local)
+      'reads from the cache of the bucket, MB a second': rounded(cached / 1e6),
+      'from the bucket, times the speed from the disk': rounded(cold / local),
+      'the same when the cache is full': rounded(coldWhenFull / local)
     }
   } finally {
     connection.close()
@@ -85,7 +95,7 @@ async function filled(cluster, connection, name, segments) {
   return {
     bytes,
     closedEnd: batches * count,
-    set: (key, value) => setConfig(connection, name, key, value),
+    set: (key, value) => setConfig(connection, { resourceType: 2, resourceName: name }, key, value),
     offset: (which) => offsetOf(connection, name, specs[which]),
     /** Resolves with bytes a second. */
     read: async () => {
@@ -96,14 +106,18 @@ async function filled(cluster, connection, name, segments) {
   }
 }
 
-/** Looks seldom, since that costs the broker time too. */
 async function upload(topic, meanwhile = async () => {}) {
   await topic.set('remote.log.copy.disable', 'false')
   await eventually(async () => {
-    await pause(500)
     await meanwhile()
-    return (await topic.offset('lastTiered')) === topic.closedEnd - 1
+    return isUploaded(topic)
   })
+}
+
+/** Asking costs the broker time too, so it is seldom, and the broker without uploads is asked as often. */
+async function isUploaded(topic) {
+  await pause(500)
+  return (await topic.offset('lastTiered')) === topic.closedEnd - 1
 }
 
 async function memoryOfUpload(topic, measure) {
@@ -134,10 +148,10 @@ async function liveBytes(cluster, lines) {
   return Number(find()[1])
 }
 
-async function setConfig(connection, topic, name, value) {
-  const resources = [{ resourceType: 2, resourceName: topic, configs: [{ name, configOperation: 0, value }] }]
+async function setConfig(connection, resource, name, value) {
+  const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }]
   const { responses } = await connection.request(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
-  if (responses[0].errorCode !== 0) throw new Error(`${topic} does not take ${name}: ${responses[0].errorMessage}`)
+  if (responses[0].errorCode !== 0) throw new Error(`${name} is refused: ${responses[0].errorMessage}`)
 }
 
 async function offsetOf(connection, name, timestamp) {

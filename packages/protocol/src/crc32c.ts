@@ -32,6 +32,9 @@ const REMAINDERS = Int32Array.from({ length: 256 }, (_, byte) => multiply(ONE >>
 const POWERS = [X]
 while (POWERS.length < 31) POWERS.push(multiply(POWERS.at(-1)!, POWERS.at(-1)!))
 
+/** For a smaller part it takes less time to go over its bytes again than to combine its checksum. */
+export const COMBINED_BYTES_MIN = 4096
+
 /**
  * The checksum of bytes whose parts have the checksums `first` and `second`, without looking at them again. `secondBytes` is
  * the length of the second part. (As crc32_combine of zlib: the first checksum is multiplied by x for each bit that follows.)

@@ -20,7 +20,7 @@ export { type ProduceLimits, type RecordError, type RecordsFault, validateProduc
 export * from './sasl/scram-keys.ts'
 export * from './sasl/scram-messages.ts'
 export * from './versioned.ts'
-export { crc32c, crc32cOfRange } from './crc32c.ts'
+export { combineCrc32c, COMBINED_BYTES_MIN, crc32c, crc32cOfRange } from './crc32c.ts'
 export { INT64_MAX, INT64_MIN, readInt64, writeInt64 } from './wire/int64.ts'
 export { ProtocolError } from './wire/protocol-error.ts'
 export { Reader, type ReaderOptions } from './wire/reader.ts'

@@ -29,6 +29,14 @@ export interface ObjectBody {
   chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 }
 
+/** It lies within its object and is not empty. */
+export interface ObjectRange {
+  readonly position: number
+  readonly length: number
+  /** Room for the bytes, in place of a new buffer. Nothing is written to it after the call has ended. */
+  readonly into?: Buffer
+}
+
 export interface ListedObject {
   readonly key: string
   readonly sizeBytes: number
@@ -44,8 +52,7 @@ export interface Bucket {
     body: ObjectBody,
     options?: { readonly ifAbsent?: boolean; readonly signal?: AbortSignal }
   ): Promise<void>
-  /** A range lies within the object and is not empty. */
-  get(key: string, range?: { readonly position: number; readonly length: number }): Promise<Buffer>
+  get(key: string, range?: ObjectRange): Promise<Buffer>
   /** One page of the keys with a prefix, in order, beginning after `after`. */
   list(
     prefix: string,

@@ -1,5 +1,5 @@
 import { crc32c } from '@gregor/protocol'
-import { type Bucket, BucketError, type ObjectBody } from './bucket.ts'
+import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from './bucket.ts'
 
 export interface BucketCall {
   readonly kind: 'put' | 'get' | 'list' | 'delete'
@@ -34,12 +34,13 @@ export class MemoryBucket implements Bucket {
     })
   }
 
-  get(key: string, { position = 0, length = Infinity } = {}): Promise<Buffer> {
-    return this.intercept({ kind: 'get', key }, () => {
+  async get(key: string, { position = 0, length = Infinity, into }: Partial<ObjectRange> = {}): Promise<Buffer> {
+    const part = await this.intercept({ kind: 'get', key }, () => {
       const bytes = this.objects.get(key)
       if (bytes === undefined) throw new BucketError('missing', `there is no object ${key}`)
-      return Buffer.from(bytes.subarray(position, position + length))
+      return bytes.subarray(position, position + length)
     })
+    return into?.subarray(0, part.copy(into)) ?? Buffer.from(part)
   }
 
   list(prefix: string, after = ''): ReturnType<Bucket['list']> {

@@ -1,10 +1,15 @@
 import { type Clock, Gate, type Scheduler } from '@gregor/base'
 import { Throttler } from '@gregor/log'
 
+/** A transfer takes what the rate allows in so long. Stores close a connection that is silent for 20 s, as S3 does. */
+const STEP_MS = 200
+const STEP_BYTES_MIN = 1024
+
 /** One rate for many transfers, which take their turns in order. */
 export class RateLimit {
   readonly #throttler: Throttler
   readonly #turns = new Gate(1)
+  #stepBytes = Infinity
 
   constructor(ports: { readonly clock: Clock; readonly scheduler: Scheduler }) {
     this.#throttler = new Throttler(ports)
@@ -12,6 +17,12 @@ export class RateLimit {
 
   set bytesPerSecond(bytes: number) {
     this.#throttler.bytesPerSecond = bytes
+    this.#stepBytes = Math.max(STEP_BYTES_MIN, Math.floor((bytes * STEP_MS) / 1000))
+  }
+
+  /** The most that a transfer should take at once. */
+  get stepBytes(): number {
+    return this.#stepBytes
   }
 
   /** Resolves when so many bytes may go. Rejects after `stop`. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { TimestampMs } from '@gregor/base'
+import { defaultBrokerConfig } from '@gregor/config'
 import { memoryFileSystem, wrapFileSystem } from '@gregor/log'
 import { batchesOf, buildEndTransactionBatch, buildRecordBatch } from '@gregor/protocol'
 import { seededRandom } from '../../../test/support/seeded-random.ts'
@@ -97,6 +98,31 @@ describe('reads', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBe(sizes.reduce((sum, size) => sum + size))
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(16 * MIB)
     expect(leader.count('get')).toBe(1 + 8)
+  })
+
+  test.each([false, true])(
+    'chunks that share a buffer keep their own bytes; the disk refuses some: %j',
+    async (refuses) => {
+      let writes = 0
+      const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
+        refuses && kind === 'write' && writes++ % 2 === 0 ? Promise.reject(new Error('ENOSPC')) : work()
+      )
+      const config = { 'segment.bytes': 29 * MIB, 'max.message.bytes': 2 * MIB }
+      const leader = await TieredLeader.start({ cacheDisk, config })
+      for (let batch = 0; batch < 29; batch++) await leader.write(1, { bytes: MIB, fill: batch.toString(36) })
+      const before = await leader.readAll()
+      await leader.round()
+      expect(leader.log.localStartOffset).toBe(28)
+      for (let read = 0; read < 2; read++) expect((await leader.readAll()).equals(before)).toBe(true)
+    }
+  )
+
+  test('a smaller cache gives its room back at once', async () => {
+    const leader = await largeObject()
+    await leader.readAll()
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
+    leader.manager.configure({ ...defaultBrokerConfig, 'remote.log.index.file.cache.total.size.bytes': 8 * MIB })
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
   test.each(['write', 'read'])('they go on when the disk of the cache cannot %s', async (failing) => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { buildEndTransactionBatch } from '@gregor/protocol'
+import { buildEndTransactionBatch, crc32c } from '@gregor/protocol'
 import { at, batchOf, epoch } from '../../log/test/support/logs.ts'
 import { DamagedBatchError, SegmentSurvey } from '../src/core/segment-survey.ts'
 import { BucketError } from '../src/index.ts'
@@ -89,6 +89,27 @@ describe('what is uploaded', () => {
     expect(leader.objects).toEqual(['0-0'])
     await leader.pass(20_000)
     expect([leader.objects, leader.logger.lines]).toEqual([['0-0', '1-1'], []])
+  })
+
+  test('at a low rate an upload sends small pieces, so that the store does not close a silent connection', async () => {
+    const settings = { 'remote.log.manager.copy.max.bytes.per.second': 10_000 }
+    const leader = await TieredLeader.start({ settings, config: { 'segment.bytes': 60_000 } })
+    await leader.write(2, { bytes: 50_000 })
+    const sizes: number[] = []
+    const put = leader.bucket.put.bind(leader.bucket)
+    leader.bucket.put = (key, body) =>
+      put(key, {
+        ...body,
+        async *chunks() {
+          for await (const chunk of body.chunks()) {
+            sizes.push(chunk.length)
+            yield chunk
+          }
+        }
+      })
+    await leader.pass(30_000)
+    for (let step = 0; step < 40; step++) await leader.pass(200)
+    expect([leader.objects, Math.max(...sizes)]).toEqual([['0-0'], 2000])
   })
 
   test('a new leader with other segments uploads only the batches that the bucket lacks', async () => {
@@ -189,7 +210,7 @@ describe('the survey of a segment', () => {
   }
 
   test.each([61, 100, 4096, 1 << 20])('is the same in chunks of %i bytes', (chunkBytes) => {
-    const { index, startPosition, crc32c, maxTimestampMs } = surveyOf(Buffer.concat(batches), chunkBytes, 1)
+    const { index, startPosition, maxTimestampMs } = surveyOf(Buffer.concat(batches), chunkBytes, 1)
     expect({ index, startPosition, maxTimestampMs }).toEqual({
       index: [
         { position: 0, baseOffset: 1, timestampBeforeMs: -1 },
@@ -198,8 +219,17 @@ describe('the survey of a segment', () => {
       startPosition: batches[0]!.length,
       maxTimestampMs: 9
     })
-    expect(crc32c).toBe(surveyOf(Buffer.concat(batches.slice(1)), 1 << 20).crc32c)
   })
+
+  test.each([61, 100, 4096, 70_000, 1 << 20])(
+    'has the checksum of what is uploaded, in chunks of %i bytes',
+    (chunkBytes) => {
+      const firsts = [0, 1, 2, 3]
+      expect(firsts.map((first) => surveyOf(Buffer.concat(batches), chunkBytes, first).crc32c)).toEqual(
+        firsts.map((first) => crc32c(Buffer.concat(batches.slice(first))))
+      )
+    }
+  )
 
   test.each([
     ['a wrong bit', (segment: Buffer) => segment.fill(0, 1000, 1001)],

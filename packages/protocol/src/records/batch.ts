@@ -1,4 +1,4 @@
-import { combineCrc32c, crc32cOfRange } from '../crc32c.ts'
+import { combineCrc32c, COMBINED_BYTES_MIN, crc32cOfRange } from '../crc32c.ts'
 import { readInt64, writeInt64 } from '../wire/int64.ts'
 import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './layout.ts'
 
@@ -88,9 +88,6 @@ export function computeCrc(buffer: Buffer, at = 0): number {
 
 export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffer, at) === crcOf(buffer, at)
 
-/** Below this size it takes less time to compute the checksum of a batch than to derive it. */
-const DERIVED_BYTES_MIN = 4096
-
 /**
  * CRC-32C of whole batches, back to back, `before` being that of the bytes before them. It is derived from the CRCs of large
  * batches, which must be valid, without a look at their records.
@@ -101,7 +98,7 @@ export function crcOfBatches(batches: Buffer, before = 0): number {
   let covered = 0
   for (let at = 0; at < batches.length;) {
     const end = at + batchBytesOf(batches, at)
-    if (end - at >= DERIVED_BYTES_MIN) {
+    if (end - at >= COMBINED_BYTES_MIN) {
       const attributesAt = at + BATCH.ATTRIBUTES
       crc = combineCrc32c(crc32cOfRange(batches, covered, attributesAt, crc), crcOf(batches, at), end - attributesAt)
       covered = end

@@ -3,6 +3,8 @@ import {
   BATCH_HEADER_BYTES,
   baseOffsetOf,
   batchBytesOf,
+  combineCrc32c,
+  COMBINED_BYTES_MIN,
   crc32cOfRange,
   crcOf,
   lastOffsetOf,
@@ -38,8 +40,8 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch under way. */
-  #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0 }
+  /** The batch under way. `combinedBytes`: those that its own checksum brings into that of the upload, or 0. */
+  #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 
   constructor(baseOffset: number, fromOffset: number) {
@@ -55,24 +57,36 @@ export class SegmentSurvey {
   /** Takes all of a chunk but the beginning of a header at its end. */
   take(chunk: Buffer, isLast: boolean): void {
     let at = 0
+    let summed = 0
     while (at < chunk.length) {
       if (this.#batch.leftBytes === 0) {
         if (chunk.length - at < BATCH_HEADER_BYTES) break
         this.#begin(chunk, at)
         at += BATCH.ATTRIBUTES
+        if (this.#batch.combinedBytes > 0) this.#sum(chunk, summed, at)
       }
       const batch = this.#batch
       const end = Math.min(chunk.length, at + batch.leftBytes)
       batch.crc = crc32cOfRange(chunk, at, end, batch.crc)
       batch.leftBytes -= end - at
       at = end
-      if (batch.leftBytes === 0 && batch.crc !== batch.wantedCrc) throw new DamagedBatchError(batch.offset)
+      if (batch.combinedBytes > 0) summed = at
+      if (batch.leftBytes === 0) this.#end()
     }
     if (isLast && (at < chunk.length || this.#batch.leftBytes > 0)) throw new DamagedBatchError(this.#batch.offset)
-    if (this.startPosition !== undefined) {
-      this.crc32c = crc32cOfRange(chunk, Math.max(0, this.startPosition - this.#position), at, this.crc32c)
-    }
+    this.#sum(chunk, summed, at)
     this.#position += at
+  }
+
+  #sum(chunk: Buffer, from: number, to: number): void {
+    if (this.startPosition === undefined) return
+    this.crc32c = crc32cOfRange(chunk, Math.max(from, this.startPosition - this.#position), to, this.crc32c)
+  }
+
+  #end(): void {
+    const { offset, crc, wantedCrc, combinedBytes } = this.#batch
+    if (crc !== wantedCrc) throw new DamagedBatchError(offset)
+    if (combinedBytes > 0) this.crc32c = combineCrc32c(this.crc32c, crc, combinedBytes)
   }
 
   #begin(chunk: Buffer, at: number): void {
@@ -80,9 +94,11 @@ export class SegmentSurvey {
     const bytes = batchBytesOf(chunk, at)
     // The checksum covers neither.
     if (bytes < BATCH_HEADER_BYTES || baseOffset < this.#nextOffset) throw new DamagedBatchError(this.#nextOffset)
-    this.#batch = { offset: this.#nextOffset, leftBytes: bytes - BATCH.ATTRIBUTES, crc: 0, wantedCrc: crcOf(chunk, at) }
+    const leftBytes = bytes - BATCH.ATTRIBUTES
+    this.#batch = { offset: this.#nextOffset, leftBytes, crc: 0, wantedCrc: crcOf(chunk, at), combinedBytes: 0 }
     this.#nextOffset = lastOffsetOf(chunk, at) + 1
     if (this.#nextOffset <= this.#fromOffset) return
+    if (leftBytes >= COMBINED_BYTES_MIN) this.#batch.combinedBytes = leftBytes
     this.startPosition ??= this.#position + at
     const position = this.#position + at - this.startPosition
     if (position >= (this.index.at(-1)?.position ?? -Infinity) + INDEX_INTERVAL_BYTES) {

@@ -10,6 +10,8 @@ export interface HttpRequest {
   readonly body?: Pick<ObjectBody, 'sizeBytes' | 'chunks'> | undefined
   /** Of the body of a success. */
   readonly bytesMax?: number | undefined
+  /** Takes the body of a success as it arrives. It has room for `bytesMax`. */
+  readonly into?: Buffer | undefined
   readonly signal: AbortSignal
 }
 
@@ -155,15 +157,22 @@ class Exchange {
   #receive(incoming: IncomingMessage): void {
     const { statusCode: status = 0, headers } = incoming
     const bytesMax = (status < 300 ? this.#request.bytesMax : undefined) ?? SMALL_BYTES
+    const into = status < 300 ? this.#request.into : undefined
     const parts: Buffer[] = []
     let bytes = 0
     let bytesAtProgress = 0
-    const finish = (): void =>
-      this.#resolve({ status, headers, body: Buffer.concat(parts, Math.min(bytes, bytesMax)), isCut: bytes > bytesMax })
+    const finish = (): void => {
+      const length = Math.min(bytes, bytesMax)
+      const body = into?.subarray(0, length) ?? Buffer.concat(parts, length)
+      this.#resolve({ status, headers, body, isCut: bytes > bytesMax })
+    }
     this.#deadline.refresh()
     incoming.on('error', this.#broken).on('end', finish)
     incoming.on('data', (part: Buffer) => {
-      parts.push(part)
+      // The buffer may belong to another request by now.
+      if (this.#isOver) return
+      if (into === undefined) parts.push(part)
+      else part.copy(into, bytes)
       bytes += part.length
       if (bytes > bytesMax) return finish()
       if (bytes - bytesAtProgress < SMALL_BYTES) return

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
-import { type Bucket, BucketError, type ObjectBody } from '../bucket.ts'
+import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from '../bucket.ts'
 import { addressOf, type S3Address, type S3Settings, urlOf } from '../s3/address.ts'
 import { RenewedCredentials } from '../s3/credentials.ts'
 import { CredentialsError, PassingError, refusalError, type S3Action, strangeAnswer } from '../s3/refusals.ts'
@@ -63,14 +63,15 @@ class S3Client implements S3Bucket {
     if (answer.headers.etag === undefined) throw strangeAnswer(this.#address, 's3:PutObject', 'no ETag')
   }
 
-  async get(key: string, range?: Parameters<Bucket['get']>[1]): Promise<Buffer> {
+  async get(key: string, range?: ObjectRange): Promise<Buffer> {
     const span = range && `${range.position}-${range.position + range.length - 1}`
     const { status, headers, body, isCut } = await this.#call({
       action: 's3:GetObject',
       method: 'GET',
       key,
       headers: span === undefined ? {} : { range: `bytes=${span}` },
-      bytesMax: range?.length ?? ANSWER_BYTES_MAX
+      bytesMax: range?.length ?? ANSWER_BYTES_MAX,
+      into: range?.into
     })
     if (range === undefined) {
       if (isCut) throw new BucketError('unavailable', `the object ${key} has more than ${ANSWER_BYTES_MAX} bytes`)

@@ -4,6 +4,7 @@ import { FilePool } from '@gregor/log'
 import type { Bucket } from '../bucket.ts'
 import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
+import { SpareBuffers } from './spare-buffers.ts'
 
 /** One request fetches so much. Smaller ones would cost more than the storage does (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
@@ -26,7 +27,6 @@ interface Chunk {
 
 /** The batches of objects, in chunks on the local disk. Those that were used last stay. Readers of one chunk share its request. */
 export class ChunkCache {
-  bytesMax = Infinity
   readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder'>
   readonly #bucket: Pick<Bucket, 'get'>
   /** The one that was used last is last. */
@@ -34,19 +34,32 @@ export class ChunkCache {
   readonly #loading = new Map<string, Promise<Chunk>>()
   readonly #fetches = new Gate(FETCHES_MAX)
   readonly #open: FilePool
+  readonly #spares: SpareBuffers
   #emptied: Promise<void> | undefined
   #files = 0
   #bytes = 0
+  #bytesMax = Infinity
   #unwritten = 0
 
   constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
     this.#ports = ports
     this.#bucket = bucket
     this.#open = new FilePool({ ...ports, ...OPEN_FILES })
+    this.#spares = new SpareBuffers(ports.scheduler, CHUNK_BYTES)
   }
 
   get bytes(): number {
     return this.#bytes
+  }
+
+  get bytesMax(): number {
+    return this.#bytesMax
+  }
+
+  /** Whoever lowers it wants the room now, even if nothing is read. */
+  set bytesMax(bytes: number) {
+    this.#bytesMax = bytes
+    this.#makeRoom()
   }
 
   /** How many bytes of an object are here from a position on, up to `wantedBytes`. */
@@ -85,6 +98,7 @@ export class ChunkCache {
 
   close(): void {
     void this.#open.close()
+    this.#spares.close()
   }
 
   async #readChunk(object: TierObject, number: number, target: Buffer, position: number): Promise<void> {
@@ -120,10 +134,8 @@ export class ChunkCache {
 
   async #fetch(object: TierObject, number: number): Promise<Chunk> {
     const position = number * CHUNK_BYTES
-    const bytes = await this.#bucket.get(object.key, {
-      position,
-      length: Math.min(CHUNK_BYTES, object.recordBytes - position)
-    })
+    const length = Math.min(CHUNK_BYTES, object.recordBytes - position)
+    const bytes = await this.#bucket.get(object.key, { position, length, into: this.#spares.take(length) })
     const path = join(this.#ports.cacheFolder, `${this.#files++}.chunk`)
     this.#bytes += bytes.length
     this.#makeRoom()
@@ -132,7 +144,8 @@ export class ChunkCache {
       () => false
     )
     const chunk = { path, sizeBytes: bytes.length, unwritten: isWritten ? undefined : bytes, readers: 0 }
-    if (!isWritten) this.#unwritten++
+    if (isWritten) this.#spares.give(bytes)
+    else this.#unwritten++
     this.#makeRoom()
     this.#chunks.set(nameOf(object, number), chunk)
     return chunk

@@ -17,8 +17,10 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/** All the memory of an upload, besides its footer. */
-const CHUNK_BYTES = 1024 * 1024
+/** All the memory of an upload, besides its footer. Each chunk that is sent costs wake-ups of three threads. */
+const CHUNK_BYTES = 4 * 1024 * 1024
+/** The event loop checks so much at a time. */
+const SURVEY_BYTES = 1024 * 1024
 /** An upload that takes no chunk for so long is given up, whatever the reason. Otherwise the disks would fill in silence (aiven#820). */
 const STALL_MS = 120_000
 
@@ -27,7 +29,7 @@ export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<T
   const { log, segment, fromOffset } = upload
   const content = await log.tier.contentOf(segment.baseOffset)
   const buffer = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, content.sizeBytes))
-  const survey = await surveySegment(upload, content, buffer)
+  const survey = await surveySegment(upload, content, buffer.subarray(0, SURVEY_BYTES))
   const { index, startPosition = content.sizeBytes } = survey
   const { endOffset } = content
   const baseOffset = Math.min(fromOffset, index[0]?.baseOffset ?? fromOffset)
@@ -47,12 +49,13 @@ export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<T
   const sizeBytes = facts.recordBytes + footer.length
   await watched(ports, upload.signal, (signal, watch) => {
     async function* chunks(): AsyncGenerator<Uint8Array> {
-      for (let position = startPosition; position < content.sizeBytes; position += buffer.length) {
-        const chunk = buffer.subarray(0, Math.min(buffer.length, content.sizeBytes - position))
+      for (let position = startPosition; position < content.sizeBytes;) {
+        const chunk = buffer.subarray(0, Math.min(upload.rate.stepBytes, content.sizeBytes - position))
         await watch.excuse(upload.rate.take(chunk.length))
         signal.throwIfAborted()
         await content.read(chunk, position)
         yield chunk
+        position += chunk.length
       }
       yield footer
     }
@@ -78,7 +81,7 @@ async function surveySegment(
     if (error instanceof DamagedBatchError) {
       // The log finds it too, and leaves the partition to a sound replica.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
-      await log.read(from, { maxBytes: CHUNK_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
+      await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
     }
     throw error
   }

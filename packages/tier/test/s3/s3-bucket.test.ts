@@ -141,6 +141,16 @@ describe('get', () => {
     expect(new Set(store.seen.map(({ port }) => port)).size).toBe(1)
   })
 
+  test('it fills a given buffer, and leaves it alone with a refusal', async () => {
+    const into = Buffer.from('...')
+    const bucket = bucketAt(
+      await mockServer(refusal(404, 'NoSuchKey'), refusal(503, 'SlowDown'), partial('345', '2-4'))
+    )
+    await expect(bucket.get('k', { ...range, into })).rejects.toMatchObject({ fault: 'missing' })
+    expect(String(into)).toBe('...')
+    expect([await bucket.get('k', { ...range, into }), into].map(String)).toEqual(['345', '345'])
+  })
+
   test.each([
     ['the whole object', answer(200, '123456789')],
     ['a whole object of that length', answer(200, '123')],
@@ -149,6 +159,8 @@ describe('get', () => {
     ['too many bytes', partial('3456', '2-4')]
   ])('it does not take %s for a range', async (_, wrong) => {
     await expect(bucketAt(await mockServer(wrong)).get('k', range)).rejects.toThrow('for bytes 2-4 of k')
+    const filling = bucketAt(await mockServer(wrong)).get('k', { ...range, into: Buffer.alloc(3) })
+    await expect(filling).rejects.toThrow('for bytes 2-4 of k')
   })
 
   test.each([200, 403])('it stops reading an answer %i that has no end', async (status) => {
