@@ -50,6 +50,14 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
+/** Not a refusal: the file must still run all its brokers, and so serve their data, on a host that has lost cores. */
+export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
+  if (length <= cores) return []
+  return [
+    `gregor.processes is ${length}, more than the cores that it may use (${cores}): that takes memory and adds no speed. Run at most one for each core`
+  ]
+}
+
 /** The config of a process from the properties that `readHostConfig` gave it. */
 export function readProcessConfig(file: string, properties: readonly Property[], sources: VariableSources): NodeConfig {
   return toNodeConfig(checkProperties(file, { properties, problems: [] }), sources)

@@ -12,6 +12,11 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
+/** A frozen process must not take the metrics of the others with it: Prometheus waits 10 s for a page. */
+const ANSWER_MS = 8_000
+/** For a plan of moves, the controller first asks all brokers. */
+const PLAN_MS = 60_000
+
 /** One broker of this host: a process, and the next one when it ends. */
 export class HostedBroker {
   readonly id: number
@@ -72,7 +77,17 @@ export class HostedBroker {
 
   /** What its admin server answers to a URL. */
   async ask(url: string): Promise<AdminAnswer> {
-    return (await this.#process?.ask(url)) ?? { status: 503, text: 'its process does not answer: look at its log\n' }
+    const answer = await new Promise<AdminAnswer | undefined>((resolve) => {
+      if (this.#process === undefined) return resolve(undefined)
+      const timer = this.#ports.scheduler.after(url.startsWith('/balance') ? PLAN_MS : ANSWER_MS, () =>
+        resolve(undefined)
+      )
+      void this.#process.ask(url).then((answered) => {
+        timer.cancel()
+        resolve(answered)
+      })
+    })
+    return answer ?? { status: 503, text: 'its process does not answer: look at its log\n' }
   }
 
   readonly handOver: HostProcess['handOver'] = (socket, first) => this.#process?.handOver(socket, first) ?? false

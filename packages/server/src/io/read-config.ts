@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { parseProperties } from '@gregor/config'
 import { settingsAfterMigration } from '@gregor/migrate/io/start'
 import { ConfigFileError } from '../config/config-file.ts'
 import { decodeConfigFile } from '../config/decode-file.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { VariableSources } from '../config/variables.ts'
-import { type HostConfig, readHostConfig } from '../host/host-config.ts'
+import { type HostConfig, readHostConfig, warnOfCores } from '../host/host-config.ts'
 import { warnOfUnserved } from './unserved-folders.ts'
 
 const readFile = (path: string): string => decodeConfigFile(readFileSync(path))
@@ -29,7 +30,10 @@ export function readConfigOr(file: string, explain: (problem: string) => void): 
     const hasVoters = values['controller.quorum.voters'].length > 0
     const moved = settingsAfterMigration({ ...written.file, cordonedDirs: values['cordoned.log.dirs'], hasVoters })
     const host = moved.size === 0 ? written : readHostConfig(file, text, configSources, moved)
-    return { ...host, warnings: [...host.warnings, ...warnOfUnserved(host)] }
+    return {
+      ...host,
+      warnings: [...host.warnings, ...warnOfUnserved(host), ...warnOfCores(host, availableParallelism())]
+    }
   })
 }
 

@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
 import { ConfigFileError } from '../../src/config/config-file.ts'
-import { changeProblem, type HostConfig, readHostConfig, readProcessConfig } from '../../src/host/host-config.ts'
+import {
+  changeProblem,
+  type HostConfig,
+  readHostConfig,
+  readProcessConfig,
+  warnOfCores
+} from '../../src/host/host-config.ts'
 
 const sources = {
   environment: { HOST: 'one.example' },
@@ -202,4 +208,10 @@ test.each([
 ])('processes can change one after the other to %j: unless %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
+})
+
+test('more processes than cores cause a warning', () => {
+  const host = read({ 'gregor.processes': '3' })
+  expect(warnOfCores(host, 3)).toEqual([])
+  expect(warnOfCores(host, 2)).toEqual([expect.stringContaining('is 3, more than the cores that it may use (2)')])
 })

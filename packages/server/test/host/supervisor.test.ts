@@ -82,6 +82,16 @@ test('a broker that ends starts again alone, after a pause that grows', async ()
   }
 })
 
+test('a process that does not answer holds up the page of the host for less than a scrape may take', async () => {
+  await started(1, 2)
+  processes.get(2)!.ask = () => new Promise(() => {})
+  const answers = Promise.all(supervisor.brokers.map((broker) => broker.ask('/metrics')))
+  await seen()
+  time.advance(9_000)
+  expect(await answers).toMatchObject([{ status: 200 }, { status: 503 }])
+  expect(time.timerCount).toBe(0)
+})
+
 test('a first start that fails is not tried again', async () => {
   const serving = supervisor.start(hostOf([1, 2]))
   processes.get(2)!.end(failure)
