@@ -11,6 +11,7 @@ import {
   type MetadataImage,
   type Move,
   planLeaders,
+  planLeadersAway,
   planMoves,
   unevenSites,
   unplaceable
@@ -46,6 +47,8 @@ const soonMs = 200
 const movesPerPlan = 100
 /** Each change makes clients look for the new leader. */
 const leadersPerPlan = 5
+/** A broker that leaves gives up all its leaderships at once, as one that stops does: so many in a request. */
+const leadersAwayPerPlan = 1_000
 /** A plan for many partitions is made in turns of this length. */
 const turnMs = 3
 
@@ -68,7 +71,7 @@ export class Balancer {
 
   constructor(options: BalancerOptions) {
     this.#options = options
-    this.#ledger = new MoveLedger(this.#image)
+    this.#ledger = new MoveLedger(this.#image, options.clock.wallMs())
     this.#sinceMs = options.clock.monotonicMs()
   }
 
@@ -87,6 +90,8 @@ export class Balancer {
     for (const { name } of delta.removedTopics) this.#options.active.core.state.loads.forgetTopic(name)
     this.#hasEnded ||= ended
     if (foreign || delta.removedTopics.length + delta.brokers.length + delta.configs.length > 0) this.#isStale = true
+    // The partition may have too few in sync now, and moves then wait.
+    this.#isStale ||= delta.partitions.some(hasLostFollower)
     if (ended || delta.configs.length > 0) this.#roundAfter(soonMs)
   }
 
@@ -167,28 +172,35 @@ export class Balancer {
 
   async #balance(): Promise<void> {
     await this.#hearBrokers(reportsEveryMs)
+    await this.#giveUp()
     const hadEnded = this.#hasEnded
     this.#hasEnded = false
     if (!this.#isStale && this.#waiting.length > 0) return this.#beginMoves()
     if (!this.#isStale && !hadEnded) return
     await this.#hearBrokers(reportAgeMaxMs)
     this.#isStale = false
-    await this.#giveUp()
+    this.#waiting = []
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
-    const isLeaving = new Set([...cluster.brokers].filter(({ state }) => state === 'leaving').map(({ id }) => id))
-    if ((!mayBalance && isLeaving.size === 0) || movesHindrance(this.#options.active.core.state) !== undefined) {
+    const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
+    if ((!mayBalance && !isAnyLeaving) || movesHindrance(this.#options.active.core.state) !== undefined) {
       // What is in the way may go without a change of the metadata.
-      this.#isStale = this.#isEnabled || isLeaving.size > 0
+      this.#isStale = this.#isEnabled || isAnyLeaving
       return
     }
-    const mayLead = mayBalance && this.#values['auto.leader.rebalance.enable']
-    const leaders = await this.#inTurns(planLeaders(cluster, { changesMax: leadersPerPlan }))
-    await this.#changeLeaders(leaders.filter(({ from }) => isLeaving.has(from)))
+    if (isAnyLeaving) await this.#moveLeadersAway(cluster)
     const moves = await this.#inTurns(planMoves(cluster, { movesMax: movesPerPlan }))
     this.#waiting = moves.filter(({ reason }) => mayBalance || reason.kind === 'leaving')
     await this.#beginMoves()
-    if (mayLead && moves.length === 0) await this.#changeLeaders(leaders)
+    if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
+    await this.#changeLeaders(await this.#inTurns(planLeaders(cluster, { changesMax: leadersPerPlan })))
+  }
+
+  async #moveLeadersAway(cluster: BalanceCluster): Promise<void> {
+    for (let changed = leadersAwayPerPlan; changed === leadersAwayPerPlan;) {
+      const planned = await this.#inTurns(planLeadersAway(cluster, { changesMax: leadersAwayPerPlan }))
+      changed = await this.#changeLeaders(planned)
+    }
   }
 
   #cluster(): BalanceCluster {
@@ -206,10 +218,11 @@ export class Balancer {
   /** Cancels moves whose new replicas are on brokers that are down or leave: they would wait without end. */
   async #giveUp(): Promise<void> {
     const { active, clock, logger } = this.#options
-    const lost = lostMoves(active.core.state, clock.monotonicMs()).filter((partition) =>
-      this.#ledger.isOwn(keyOf(partition))
+    const lost = lostMoves(active.core.state, { nowMs: clock.monotonicMs(), activeSinceMs: this.#sinceMs }).filter(
+      (partition) => this.#ledger.isOwn(keyOf(partition))
     )
     if (lost.length === 0) return
+    this.#isStale = true
     logger.info(
       { partitions: lost.length },
       'moving replicas elsewhere, since the brokers that were to get them are gone'
@@ -238,32 +251,38 @@ export class Balancer {
     await this.#reassign(now)
   }
 
-  async #changeLeaders(planned: readonly LeaderChange[]): Promise<void> {
+  /** Returns how many partitions have got another preferred leader. */
+  async #changeLeaders(planned: readonly LeaderChange[]): Promise<number> {
     const changes = planned.filter((change) => stillApplies(this.#image, change))
-    if (changes.length === 0) return
+    if (changes.length === 0) return 0
     for (const { partition, from, to } of changes) this.#ledger.begin(keyOf(partition), { from, to, bytes: 0 })
-    await this.#reassign(changes)
+    const accepted = await this.#reassign(changes)
     for (const { partition } of changes) this.#ledger.end(keyOf(partition))
     const topicPartitions = changes.map(({ partition: { topic, partition } }) => ({ topic, partitions: [partition] }))
     this.#options.logger.info({ partitions: changes.length }, 'giving partitions other leaders')
     await this.#options.active.run(electLeaders({ electionType: 0, topicPartitions, timeoutMs: 0 }))
+    return accepted
   }
 
-  async #reassign(changes: readonly Pick<Move, 'partition' | 'replicas'>[]): Promise<void> {
-    if (changes.length === 0) return
+  /** Returns how many of the changes the controller has accepted. */
+  async #reassign(changes: readonly Pick<Move, 'partition' | 'replicas'>[]): Promise<number> {
+    if (changes.length === 0) return 0
     const topics = changes.map(({ partition: { topic, partition }, replicas }) => ({
       name: topic,
       partitions: [{ partitionIndex: partition, replicas }]
     }))
     const request = { timeoutMs: 0, allowReplicationFactorChange: false, topics }
     const result = await this.#options.active.run(alterPartitionReassignments(request, { byHand: false }))
+    let accepted = changes.length
     for (const [index, { partition }] of changes.entries()) {
       const answer = result.ok ? result.response.responses[index]?.partitions[0] : undefined
       if (answer?.errorCode === ErrorCode.NONE) continue
+      accepted--
       this.#ledger.end(keyOf(partition))
       const error = answer === undefined ? 'no answer' : (answer.errorMessage ?? errorInfo(answer.errorCode ?? 0).name)
       this.#options.logger.warn({ topic: partition.topic, partition: partition.partition, error }, 'a replica stays')
     }
+    return accepted
   }
 
   /** Asks all live brokers for the sizes of their replicas, if that was long ago. */
@@ -299,6 +318,10 @@ export class Balancer {
     }
   }
 }
+
+/** The end of a move also takes replicas out of the ISR, but these are no replicas any more. */
+const hasLostFollower = ({ before, after }: MetadataDelta['partitions'][number]): boolean =>
+  before !== undefined && after.isr.length < before.isr.length && after.replicas.length === before.replicas.length
 
 function describe(move: Move): PlannedMove {
   const {

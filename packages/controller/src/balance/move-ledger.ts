@@ -1,6 +1,7 @@
-import type { PartitionIndex, TopicId } from '@gregor/base'
-import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
+import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
+import { handPlaced, type MetadataDelta, type MetadataImage, removingReplicas } from '@gregor/metadata'
 import type { Copy } from '../core/balance/next-moves.ts'
+import { isDraining } from '../core/draining.ts'
 
 export type PartitionKey = `${string} ${number}`
 
@@ -14,12 +15,18 @@ export const keyOf = ({
 
 /** Tells the balancer's own moves from those of people and other programs. */
 export class MoveLedger {
-  /** The moves of the balancer that run. Those that ran before this controller are counted among them: nobody knows. */
+  /** The moves of the balancer that run. */
   readonly #own = new Map<PartitionKey, Copy>()
 
-  constructor(image: MetadataImage) {
+  /** Takes over the moves of earlier balancers. What a person has placed, these move only off a broker that is drained or down. */
+  constructor(image: MetadataImage, wallMs: number) {
+    const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
-      for (const partition of moving.keys()) this.#own.set(keyOf({ topicId, partition }), unknownCopy)
+      const isByHand = handPlaced(image, topicId, wallMs)
+      for (const [partition, move] of moving) {
+        const isOwn = !isByHand(partition) || removingReplicas(move).some(mayLeave)
+        if (isOwn) this.#own.set(keyOf({ topicId, partition }), unknownCopy)
+      }
     }
   }
 

@@ -40,9 +40,9 @@ const moving = (): number => active().image.reassignments.get(partitions()[0]!.t
 const report = (): Promise<BalanceReport> => cluster.finish(active().balance()!)
 
 /** Each leader finds that all its followers have caught up. */
-async function copyAll(): Promise<void> {
+async function copyAll(copied = partitions()): Promise<void> {
   const { brokers } = active().image
-  for (const partition of partitions()) {
+  for (const partition of copied) {
     const { leader, replicas, isr, topicId, partition: index, leaderEpoch, partitionEpoch } = partition
     const up = replicas.filter((broker) => !brokers.get(broker)!.fenced)
     if (isr.length === up.length) continue
@@ -65,15 +65,45 @@ async function untilStill(): Promise<number> {
   return most
 }
 
-async function drain(
-  id: number,
-  value = 'true'
-): Promise<{ readonly errorCode: number; readonly errorMessage: string | null }> {
-  const configs = [{ name: 'gregor.drain', configOperation: 0, value }]
-  const resources = [{ resourceType: ConfigResourceType.broker, resourceName: String(id), configs }]
+/** Sets a config of brokers in one request. */
+async function configure(brokers: readonly (number | '')[], name: string, value: string) {
+  const configs = [{ name, configOperation: 0, value }]
+  const resources = brokers.map((id) => ({
+    resourceType: ConfigResourceType.broker,
+    resourceName: String(id),
+    configs
+  }))
   const request = { resources, validateOnly: false }
   const { responses } = await cluster.finish(active().client.forward(IncrementalAlterConfigsApi, 1, request, options))
-  return responses[0]!
+  return responses
+}
+
+const drain = async (id: number, value = 'true') => (await configure([id], 'gregor.drain', value))[0]!
+
+async function moveByHand(moved: readonly PartitionImage[], replicas: readonly number[]): Promise<void> {
+  const topics = [
+    { name: 't', partitions: moved.map(({ partition: partitionIndex }) => ({ partitionIndex, replicas })) }
+  ]
+  await cluster.finish(
+    active().client.forward(AlterPartitionReassignmentsApi, 1, { timeoutMs: 5_000, topics }, options)
+  )
+}
+
+/** Broker 4 joins, and the first of its replicas are on their way. */
+async function beginToFill(): Promise<void> {
+  await start()
+  await cluster.add(4)
+  await cluster.untilReady()
+  await cluster.time.pass(75_000)
+  expect(moving()).toBe(2)
+}
+
+async function restartController(): Promise<void> {
+  const before = cluster.activeId
+  await cluster.kill(before)
+  await cluster.time.until(() => cluster.active !== undefined)
+  await cluster.start(before)
+  await cluster.untilReady()
 }
 
 describe('a new broker', () => {
@@ -105,6 +135,31 @@ describe('a new broker', () => {
     expect(state).toBe('off')
     expect(moves.length).toBeGreaterThan(0)
   })
+
+  test('gets no further replicas once the balancer is turned off', async () => {
+    await beginToFill()
+    await configure([''], 'gregor.balance.enable', 'false')
+    await untilStill()
+    expect(replicasOn(4)).toBe(2)
+  })
+
+  test('gets no further replicas while a partition has too few in sync', async () => {
+    await beginToFill()
+    await configure([''], 'min.insync.replicas', '2')
+    await cluster.time.pass(1_000)
+    const { topicId, partition, leader, leaderEpoch, partitionEpoch } = partitions().find(
+      ({ replicas }) => replicas.length === 2
+    )!
+    const isr = [{ brokerId: leader, brokerEpoch: active().image.brokers.get(leader)!.epoch }]
+    await cluster.finish(
+      cluster.node(leader).client.alterPartition([{ topicId, partition, leaderEpoch, partitionEpoch, isr }])
+    )
+    await copyAll(partitions().filter(({ replicas }) => replicas.length === 3))
+    await cluster.time.pass(15_000)
+    expect([moving(), replicasOn(4)]).toEqual([0, 2])
+    await untilStill()
+    expect(replicasOn(4)).toBeGreaterThan(10)
+  })
 })
 
 describe('gregor.drain: a broker that leaves', () => {
@@ -118,6 +173,29 @@ describe('gregor.drain: a broker that leaves', () => {
     await drain(3, 'false')
     await cluster.createTopic(1, 'more')
     expect(active().image.topicByName('more')?.partitions[0]?.replicas).toHaveLength(3)
+  })
+
+  test('leads nothing by the time that its first replica is copied', async () => {
+    await start()
+    await drain(3)
+    await cluster.time.until(() => moving() > 0)
+    expect(partitions().filter(({ leader }) => leader === 3)).toEqual([])
+  })
+
+  test('keeps the replicas that have not begun to move when the drain is ended', async () => {
+    await start({ 'gregor.balance.enable': 'false' })
+    await drain(3)
+    await cluster.time.until(() => moving() > 0)
+    const staying = replicasOn(3) - moving()
+    await drain(3, 'false')
+    await untilStill()
+    expect(replicasOn(3)).toBe(staying)
+  })
+
+  test('is no place for the replicas of another that the same request drains', async () => {
+    await start()
+    const refused = { errorCode: ErrorCode.INVALID_CONFIG }
+    expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
   test('is refused where replicas have no other place, with what would help', async () => {
@@ -163,11 +241,7 @@ test('what a person moves stays there, and nothing else moves meanwhile', async 
   const moved = partitions()
     .filter((partition) => partition.replicas.join() !== replicas.join())
     .slice(0, 5)
-  const topics = [
-    { name: 't', partitions: moved.map(({ partition: partitionIndex }) => ({ partitionIndex, replicas })) }
-  ]
-  const request = { timeoutMs: 5_000, topics }
-  await cluster.finish(active().client.forward(AlterPartitionReassignmentsApi, 1, request, options))
+  await moveByHand(moved, replicas)
   expect(await report()).toMatchObject({ reason: 'partitions move that someone else has told to' })
   await untilStill()
   await untilStill()
@@ -186,4 +260,25 @@ test('a move to a broker that dies is given up, and the replica goes elsewhere',
   await cluster.time.pass(75_000)
   await untilStill()
   expect([leaver, 4].map(replicasOn)).toEqual([0, 0])
+})
+
+test('the next controller gives up a move to a broker that died before its time', async () => {
+  await beginToFill()
+  await cluster.kill(4)
+  await cluster.time.pass(20_000)
+  await restartController()
+  await cluster.time.pass(75_000)
+  expect([moving(), replicasOn(4)]).toEqual([0, 0])
+})
+
+test("the next controller knows a person's move, and does not give it up", async () => {
+  await start()
+  await cluster.add(4)
+  await cluster.untilReady()
+  await moveByHand(partitions().slice(0, 1), [4, 1])
+  await restartController()
+  await cluster.kill(4)
+  await cluster.time.pass(75_000)
+  expect(moving()).toBe(1)
+  expect(await report()).toMatchObject({ reason: 'partitions move that someone else has told to' })
 })

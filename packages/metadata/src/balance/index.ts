@@ -1,7 +1,7 @@
 export type * from './cluster.ts'
 export { explainMove, explainUnevenSite, explainUnplaceable } from './explain.ts'
 export { finish, type InSlices } from './in-slices.ts'
-export { planLeaders } from './plan-leaders.ts'
+export { planLeaders, planLeadersAway } from './plan-leaders.ts'
 export { planMoves } from './plan-moves.ts'
 export { type UnevenSite, unevenSites } from './uneven-sites.ts'
 export { unplaceable } from './unplaceable.ts'

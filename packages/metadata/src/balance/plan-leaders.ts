@@ -25,6 +25,17 @@ export function* planLeaders(
   return plan.changes
 }
 
+/** Only the changes away from brokers that leave. */
+export function* planLeadersAway(
+  cluster: BalanceCluster,
+  { changesMax }: { readonly changesMax: number }
+): InSlices<LeaderChange[]> {
+  const plan = new LeaderPlan(cluster, changesMax)
+  yield* plan.count(cluster.partitions)
+  yield* emptyLeaving(plan)
+  return plan.changes
+}
+
 function* emptyLeaving(plan: LeaderPlan): InSlices<void> {
   for (const from of plan.load.brokers) {
     if (from.state !== 'leaving') continue

@@ -63,13 +63,19 @@ function stateOf(
 }
 
 /** Whether a fenced broker has been down for so long that others are to copy its replicas. */
-function isGone(
+function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnowledge): boolean {
+  return knowledge.replaceAfterMs >= 0 && silentMs(state, broker, knowledge) >= knowledge.replaceAfterMs
+}
+
+export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
+
+/** For how long this controller has not heard from a broker. One that was down before its time has no session. */
+export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,
-  { nowMs, replaceAfterMs, activeSinceMs }: BalanceKnowledge
-): boolean {
-  const downSinceMs = Math.max(sessions.get(broker)?.heardMs ?? activeSinceMs, activeSinceMs)
-  return replaceAfterMs >= 0 && nowMs - downSinceMs >= replaceAfterMs
+  { nowMs, activeSinceMs }: ControllerTimes
+): number {
+  return nowMs - Math.max(sessions.get(broker)?.heardMs ?? activeSinceMs, activeSinceMs)
 }
 
 function* partitionsOf({ image }: ControllerState, { loads, wallMs }: BalanceKnowledge): Generator<BalancePartition> {

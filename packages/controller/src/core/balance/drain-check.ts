@@ -56,8 +56,12 @@ function* checkAll(
     activeSinceMs: nowMs,
     wallMs
   })
+  // Brokers that are drained together are no places for each other.
+  const brokers = Array.from(cluster.brokers, (broker) =>
+    names.includes(String(broker.id)) ? ({ ...broker, state: 'leaving' } as const) : broker
+  )
   for (const name of names) {
-    const left = yield* unplaceable(cluster, BrokerId(Number(name)))
+    const left = yield* unplaceable({ ...cluster, brokers }, BrokerId(Number(name)))
     if (left.length > 0) refused.set(name, refusal(ErrorCode.INVALID_CONFIG, explain(name, left)))
   }
 }

@@ -5,6 +5,7 @@ import { raiseFeature } from '../feature-levels.ts'
 import { movesLevel } from '../move-partition.ts'
 import type { ControllerState } from '../state.ts'
 import { minIsrOf, topicRules } from '../topic-rules.ts'
+import { type ControllerTimes, silentMs } from './balance-cluster.ts'
 
 /** After a broker has started, its caches are cold and its followers catch up. */
 const quietMs = 60_000
@@ -53,10 +54,11 @@ export function movesHindrance(state: ControllerState): string | undefined {
 const patienceMs = 60_000
 
 /** Partitions that wait for a new replica on a broker that is down, or that is to leave by now. */
-export function lostMoves({ image, sessions }: ControllerState, nowMs: number): readonly PartitionImage[] {
+export function lostMoves(state: ControllerState, times: ControllerTimes): readonly PartitionImage[] {
+  const { image } = state
   const isLost = (id: BrokerId): boolean => {
     const isDown = image.brokers.get(id)?.fenced !== false
-    return isDraining(image, id) || (isDown && nowMs - (sessions.get(id)?.heardMs ?? nowMs) > patienceMs)
+    return isDraining(image, id) || (isDown && silentMs(state, id, times) > patienceMs)
   }
   return Array.from(image.reassignments, ([topicId, moving]) =>
     Array.from(moving, ([index, reassignment]) =>
