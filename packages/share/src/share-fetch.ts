@@ -34,7 +34,7 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** A fetch that does not wait for records still gives its partitions this long to load. */
+/** A fetch that does not wait for records still gives its partitions this long to load, and to get past records that wait. */
 const LOAD_MS = 500
 
 /** The fetching half of a ShareFetch: acquires records of the session's partitions, and waits for some if there are none. */
@@ -94,7 +94,8 @@ export class ShareFetch implements Waiter {
       const untilMs = isLoading ? Math.max(limits.deadlineMs, loadedByMs) : limits.deadlineMs
       const isLast = now.monotonicMs >= untilMs || this.#refused.size > 0 || partitions.length === 0
       if (isLast || this.#hasMinBytes()) await this.#pass(fetchOrder(partitions, this.#turn, priority))
-      if (isLast || this.#delivery.records > 0 || this.#refused.size > 0) return
+      if (this.#delivery.records > 0 || this.#refused.size > 0) return
+      if (isLast && !(now.monotonicMs < loadedByMs && this.#hasMore())) return
       await this.#wait(untilMs)
     }
   }
@@ -171,10 +172,7 @@ export class ShareFetch implements Waiter {
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
-    const hasMore = partitions.some(
-      (partition) => partition.fetchOffset !== undefined && !this.#exhausted.has(partition)
-    )
-    if (this.#isGone || this.#hasClosed() || (hasMore && this.#hasMinBytes())) {
+    if (this.#isGone || this.#hasClosed() || (this.#hasMore() && this.#hasMinBytes())) {
       return new Promise((resolve) => scheduler.defer(resolve))
     }
     return new Promise((resolve) => {
@@ -190,6 +188,12 @@ export class ShareFetch implements Waiter {
       this.#endWait = end
       for (const partition of partitions) partition.waiters.add(this)
     })
+  }
+
+  #hasMore(): boolean {
+    for (const partition of this.#entries.keys())
+      if (partition.fetchOffset !== undefined && !this.#exhausted.has(partition)) return true
+    return false
   }
 
   #hasClosed(): boolean {

@@ -181,6 +181,25 @@ describe('deliver-at and expires-at', () => {
     expect(leader.metric('gregor_share_given_up_records_total workers jobs expired')).toBe(3)
   })
 
+  test('a dead letter does not expire with the job that it is a copy of', async () => {
+    const leader = new Leader()
+    leader.produce([{ headers: { 'expires-at': 1, '__dlq.errors.offset': 7 } }, { headers: { 'expires-at': 1 } }])
+    expect(await leader.worker().take()).toBe('0')
+  })
+
+  test.each([
+    ['scheduled', (leader: Leader): Job => later(leader, 9000)],
+    ['expired', (leader: Leader): Job => later(leader, -1, 'expires-at')],
+    ['blocked', (): Job => ({ key: 'busy' })]
+  ])('a fetch that does not wait finds a record behind many %s ones', async (_, job) => {
+    const leader = new Leader({ configs: { 'share.ordering': 'key' } })
+    leader.produce([{ key: 'busy' }])
+    expect(await leader.worker('holder').take()).toBe('0')
+    for (let batch = 0; batch < 10; batch++) leader.produce([{ ...job(leader), value: 'x'.repeat(70_000) }])
+    leader.produce(1)
+    expect(await leader.worker().take({ maxRecords: 1, isExact: true })).toBe('11')
+  })
+
   test('a record that expires before it is due is not delivered when the clock is set back', async () => {
     const leader = new Leader()
     leader.produce([{ headers: { ...later(leader, 9000).headers, ...later(leader, 1000, 'expires-at').headers } }])

@@ -35,6 +35,8 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
+/** Marks a dead letter. The `expires-at` that it has copied is that of its job, and has often passed. */
+const LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 /** A number of milliseconds, or ISO 8601 with a zone. */
 const TIME_BYTES_MAX = 40
 
@@ -68,11 +70,13 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
     const offset = batch.baseOffset + record.offsetDelta
     // The producer chose the difference, and nobody may have checked it.
     if (offset < wanted.fromOffset || offset > batch.lastOffset) continue
+    const expiry = wanted.times ? headerOf(buffer, record, EXPIRES_AT) : undefined
     traits.push({
       offset,
       key: wanted.keys && record.keyBytes >= 0 ? hashOf(buffer, record.keyStart, record.keyBytes) : undefined,
       deliverWallMs: wanted.times ? timeOf(headerOf(buffer, record, DELIVER_AT)) : undefined,
-      expiresWallMs: wanted.times ? timeOf(headerOf(buffer, record, EXPIRES_AT)) : undefined
+      expiresWallMs:
+        expiry !== undefined && headerOf(buffer, record, LETTER_OFFSET) === undefined ? timeOf(expiry) : undefined
     })
   }
   return traits
