@@ -1,9 +1,10 @@
+import { crc32c } from '@gregor/protocol'
 import { CommandError } from '../../faults.ts'
 import { count } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
-import { hasExpired, jobOf } from './letters.ts'
+import { type DeadLetter, hasExpired, type Job, jobOf } from './letters.ts'
 import { Mailbox } from './mailbox.ts'
 import { recordText } from './queue.ts'
 import { Resender } from './resender.ts'
@@ -67,14 +68,18 @@ async function* plan(mailbox: Mailbox, sources: SourceRecords, jobsMax: number):
   // A broker that fails while it writes a letter may write it twice.
   const seen = new Set<string>()
   for await (const letter of mailbox.letters({ withRedriven: false })) {
-    const name = recordText(letter.source)
+    const job = jobOf(letter, await sources.at(letter.source))
+    const name = nameOf(letter, job)
     const isTwice = seen.has(name)
     if (!isTwice && seen.size >= jobsMax) return
-    const job = jobOf(letter, await sources.at(letter.source))
     if (job !== undefined) seen.add(name)
     yield { letter, job, skipped: isTwice ? 'twice' : job === undefined ? 'gone' : undefined }
   }
 }
+
+/** Two jobs can have died at one offset, if their topic was deleted and made again. */
+const nameOf = ({ source }: DeadLetter, job: Job | undefined): string =>
+  [recordText(source), ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
 async function* lotsOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planned[]> {
   let lot: Planned[] = []
