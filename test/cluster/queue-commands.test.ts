@@ -153,6 +153,13 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
+  test('sends a job with two letters once, and another job that died at its offset too', async () => {
+    await gregor('queue setup remade')
+    const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
+    await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
+    expect(await json('queue redrive remade')).toMatchObject({ jobs: 2, twice: 1 })
+  })
+
   test('is found at fault when its dead letters cannot be written', async () => {
     await gregor('topics delete dlq.jobs')
     await until('all brokers know', async () =>
@@ -183,6 +190,20 @@ test('a job keeps its lock while it runs, `why` says who waits for what, and Ctr
   expect(await worker.ended).toEqual([0, null])
   expect(worker.printed).toEqual({ stdout: 'first 1\n', stderr: expect.stringContaining('1 try: 1 accepted') })
   expect(await gregor('why --group ordered')).toContain('has no worker for 2 records')
+})
+
+test('a worker takes urgent jobs first, whichever brokers lead their partitions', async () => {
+  await gregor('queue setup urgent,normal --group ranked --priority urgent,normal -p 3')
+  for (const [topic, partition] of [
+    ['normal', 0],
+    ['normal', 1],
+    ['urgent', 0]
+  ] as const)
+    await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
+  const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
+  // One in ten is a normal job, and so are the first ones if the urgent partition loads slowly. Without priority, six or more are.
+  expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
+  expect(jobs).toContain('normal')
 })
 
 test('a command that cannot be started costs no try, and one that hangs costs one', async () => {

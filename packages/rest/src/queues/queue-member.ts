@@ -1,5 +1,6 @@
 import type { Timer } from '@gregor/base'
 import type { Delivery, Outcome, Verdict } from '@gregor/cli/client/share/deliveries'
+import { takeByPriority } from '@gregor/cli/client/share/priority'
 import type { ShareConsumer } from '@gregor/cli/client/share/share-consumer'
 import type { HttpNode } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
@@ -14,8 +15,6 @@ const roundMsMax = 250
 const idleMsMax = 5000
 /** How long a partition may be out of reach before an empty take says so. A new group needs a moment for its state. */
 const obstacleMsMax = 5000
-/** As at the leaders, one round in so many begins with the least urgent topic, so that none starves. */
-const roundsPerReversal = 10
 const lookEveryMs = 1000
 
 export type Consumer = Pick<
@@ -43,11 +42,11 @@ export interface MemberOptions {
 export class QueueMember {
   readonly #options: MemberOptions
   readonly #takers = new Takers()
+  readonly #take: Consumer['take']
   #hasJoined = false
   #isServing = false
   #isSubscribed = true
   #hasFailed = false
-  #rounds = 0
   #busyAtMs: number
   #obstacle: { readonly why: string; readonly sinceMs: number } | undefined
   #timer: Timer
@@ -56,6 +55,7 @@ export class QueueMember {
 
   constructor(options: MemberOptions) {
     this.#options = options
+    this.#take = takeByPriority(options.consumer, options.topics, options.priority)
     this.#busyAtMs = this.#nowMs
     this.#timer = options.node.scheduler.after(lookEveryMs, this.#look)
   }
@@ -109,22 +109,15 @@ export class QueueMember {
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
-    const deliveries = await this.#fetch(Math.min(wanted, recordsPerTakeMax), Math.min(Math.max(leftMs, 0), roundMsMax))
+    const deliveries = await this.#take({
+      recordsMax: Math.min(wanted, recordsPerTakeMax),
+      bytesMax: fetchBytesMax,
+      waitMs: Math.min(Math.max(leftMs, 0), roundMsMax)
+    })
     this.locksHeld = this.#options.consumer.locksHeld
     this.#noteObstacle()
     if (deliveries.length > 0) await this.release(this.#takers.handOut(deliveries))
     else for (const taker of takers) if (taker.endMs <= this.#nowMs) this.#answerEmpty(taker)
-  }
-
-  /** A leader ranks only its own partitions, so urgent topics are asked for at all leaders first. */
-  async #fetch(recordsMax: number, waitMs: number): Promise<Delivery[]> {
-    const { consumer, topics, priority } = this.#options
-    const limits = { recordsMax, bytesMax: fetchBytesMax }
-    for (const some of ranksOf(topics, priority(), ++this.#rounds % roundsPerReversal === 0).slice(0, -1)) {
-      const deliveries = await consumer.take({ ...limits, topics: some, waitMs: 0 })
-      if (deliveries.length > 0) return deliveries
-    }
-    return consumer.take({ ...limits, waitMs })
   }
 
   #noteObstacle(): void {
@@ -155,11 +148,4 @@ export class QueueMember {
     if (this.#hasJoined && this.#obstacle === undefined) this.#subscribe(false)
     this.#timer = node.scheduler.after(lookEveryMs, this.#look)
   }
-}
-
-/** The topics by rank, the most urgent first. Those that the priority leaves out share the last rank. */
-function ranksOf(topics: readonly string[], priority: readonly string[], isReversed: boolean): string[][] {
-  const named = priority.filter((topic) => topics.includes(topic)).map((topic) => [topic])
-  const ranks = [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
-  return isReversed ? ranks.toReversed() : ranks
 }

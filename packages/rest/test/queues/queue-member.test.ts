@@ -134,6 +134,18 @@ test('a refusal goes to all who wait', async () => {
   expect([...workers.map(({ got }) => got), member.hasFailed]).toEqual([refusal, refusal, true])
 })
 
+test('a topic in the middle does not starve between two busy ones', async () => {
+  const topics = ['urgent', 'normal', 'bulk']
+  const { consumer, worker, deliver } = story({ topics, priority: topics })
+  const firsts = []
+  for (let lock = 0; lock < 30; lock++) {
+    await worker(1)
+    firsts.push(consumer.asked?.topics?.join())
+    await deliver(lock)
+  }
+  expect(firsts.filter((topic) => topic !== 'urgent')).toEqual(['bulk', 'normal', 'bulk'])
+})
+
 test('urgent topics are asked first, except in one round of ten', async () => {
   const { consumer, worker, deliver } = story({ topics: ['bulk', 'urgent'], priority: ['urgent', 'other'] })
   const firsts = []

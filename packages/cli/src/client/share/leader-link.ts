@@ -14,6 +14,8 @@ export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** One for each partition that was not read. */
   readonly faults: readonly CommandError[]
+  /** Some acquired offsets had no record, so there may be more records than it has brought. */
+  readonly hasGaps: boolean
 }
 
 interface Waiting {
@@ -135,7 +137,7 @@ export class LeaderLink {
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
       }
     }
-    return { deliveries, faults, skipped }
+    return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
   /** Takes one acknowledgement of each lock. A second one has its own turn coming. */

@@ -61,6 +61,8 @@ export class ShareConsumer {
   /** Counts up, so that each leader is the first in its turn. */
   #round = 0
   #faults: CommandError[] = []
+  /** The last look for records has met offsets that compaction has emptied. */
+  #isInGaps = false
   #trouble: { readonly sinceMs: number; told: boolean } | undefined
   #taking: Promise<unknown> | undefined
   #isClosed = false
@@ -81,9 +83,9 @@ export class ShareConsumer {
     return this.#member.assignment.length > 0
   }
 
-  /** Whether the last look for records reached all partitions of an assignment. */
+  /** Whether the last look for records reached all partitions of an assignment, and all their records. */
   get seesAll(): boolean {
-    return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0
+    return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
   }
 
   /** What kept the last look for records from a partition. */
@@ -154,8 +156,9 @@ export class ShareConsumer {
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + roundMs)
       const deliveries = await this.#askLeaders(options, roundEndMs)
-      this.#judgeFaults({ mayThrow: deliveries.length === 0 })
+      this.#judgeFaults({ mayThrow: deliveries.length === 0, hasAskedAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries
+      if (this.#isInGaps && clock.monotonicMs() < endMs + roundMs) continue
       await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
       if (clock.monotonicMs() >= endMs) break
     }
@@ -176,11 +179,12 @@ export class ShareConsumer {
       const recordsMax = options.recordsMax - deliveries.length
       if (recordsMax === 0) break
       // A connection answers in order: an acknowledgement would have to wait for the fetch.
-      const mayWait = index === inTurn.length - 1 && !this.#alarm.hasRung && this.locksHeld === 0
+      const mayWait = index === inTurn.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
       const fetched = await this.#noting(this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs }))
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
+      this.#isInGaps ||= fetched?.hasGaps === true
     }
     return deliveries
   }
@@ -189,6 +193,7 @@ export class ShareConsumer {
     const { cluster, clock } = this.#session
     const isStale = !this.#routes?.areComplete || this.#faults.length > 0 || clock.monotonicMs() >= this.#routesEndMs
     this.#faults = []
+    this.#isInGaps = false
     if (isStale) {
       this.#routesEndMs = clock.monotonicMs() + routesMs
       const assignment = this.#options.everyPartition === true ? undefined : this.#member.assignment
@@ -231,12 +236,12 @@ export class ShareConsumer {
     }
   }
 
-  #judgeFaults({ mayThrow }: { readonly mayThrow: boolean }): void {
+  #judgeFaults({ mayThrow, hasAskedAll }: { readonly mayThrow: boolean; readonly hasAskedAll: boolean }): void {
     const final = this.#faults.find(({ errorCode }) => finalCodes.has(errorCode))
     if (final !== undefined && mayThrow) throw final
     const fault = final ?? this.#faults[0]
     if (fault === undefined) {
-      this.#trouble = undefined
+      if (hasAskedAll) this.#trouble = undefined
       return
     }
     const nowMs = this.#session.clock.monotonicMs()

@@ -48,6 +48,7 @@ export async function settingsOf(cluster: Cluster, resource: Resource): Promise<
 }
 
 export const offsetResetKey = 'share.auto.offset.reset'
+export const priorityKey = 'share.topic.priority'
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 /** The config by which a topic agrees to take dead letters. */
 export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'

@@ -1,6 +1,6 @@
 import { usageError } from '../../faults.ts'
 import { duration } from '../../format/units.ts'
-import { deadLetterTopicKey, offsetResetKey, type Queue, type Settings } from './queue.ts'
+import { deadLetterTopicKey, offsetResetKey, priorityKey, type Queue, type Settings } from './queue.ts'
 
 /** What the user has named. Lengths of time are in milliseconds. */
 export interface QueueChoices {
@@ -23,7 +23,7 @@ const keys = {
   backoffMax: 'share.release.backoff.max.ms',
   backoffMode: 'share.release.backoff.mode',
   order: 'share.ordering',
-  priority: 'share.topic.priority',
+  priority: priorityKey,
   deadLetters: deadLetterTopicKey
 } as const satisfies Record<keyof QueueChoices, string>
 

@@ -13,9 +13,11 @@ import {
   deadLetterTopicIn,
   deadLetterTopicKey,
   partitionsOfQueue,
+  priorityKey,
   type Queue,
   queueArguments,
   queueOf,
+  type Settings,
   settingsOf
 } from './queue.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
@@ -34,9 +36,11 @@ export async function work(
   const queue = queueOf(topics, options.group)
   for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
   await patiently(session, () => beginAtEarliest(session, queue))
-  await warnOfLosses(session, queue, options)
+  const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
+  if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
+  const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const consumer = new ShareConsumer(session, queue)
-  const parts = { group: queue.group, consumer, program, isEmpty: () => isEmpty(session, queue) }
+  const parts = { ...queue, priority, consumer, program, isEmpty: () => isEmpty(session, queue) }
   const worker = new Worker(session, parts, options)
   try {
     await consumer.join()
@@ -51,10 +55,12 @@ export async function work(
 }
 
 /** Tells the user before the first job if those that are given up will be gone. */
-async function warnOfLosses({ cluster, remark }: Session, queue: Queue, { quiet }: WorkOptions): Promise<void> {
+async function warnOfLosses(
+  { cluster, remark }: Session,
+  { queue, settings }: { readonly queue: Queue; readonly settings: Settings },
+  { quiet }: WorkOptions
+): Promise<void> {
   const { group } = queue
-  const settings = await ifAllowed(settingsOf(cluster, { kind: 'group', name: group }))
-  if (settings === undefined) return
   const topic = deadLetterTopicIn(settings)
   const fault = topic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, topic))
   if (fault !== undefined) remark(`${fault.what}; ${fault.todo}`)

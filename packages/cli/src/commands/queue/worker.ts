@@ -1,4 +1,5 @@
 import type { Delivery, Outcome } from '../../client/share/deliveries.ts'
+import { takeByPriority } from '../../client/share/priority.ts'
 import type { ShareConsumer } from '../../client/share/share-consumer.ts'
 import { CommandError } from '../../faults.ts'
 import { duration } from '../../format/units.ts'
@@ -20,6 +21,9 @@ export interface WorkerOptions {
 export interface WorkerParts {
   readonly group: string
   readonly consumer: Pick<ShareConsumer, 'take' | 'acknowledge' | 'seesAll'>
+  readonly topics: readonly string[]
+  /** share.topic.priority */
+  readonly priority: readonly string[]
   readonly program: Program
   readonly isEmpty: () => Promise<boolean>
 }
@@ -74,13 +78,15 @@ export class Worker {
   async #takeJobs(): Promise<void> {
     const { concurrency, count = Infinity, untilIdle = Infinity } = this.#options
     const { signal } = this.#broken
+    const { consumer, topics, priority } = this.#parts
+    const take = takeByPriority(consumer, topics, () => priority)
     while (!this.#session.stopping.aborted && !signal.aborted && this.#taken < count) {
       const recordsMax = Math.min(concurrency - this.#running.size, count - this.#taken)
       if (recordsMax === 0) {
         await new Promise<void>((resolve) => (this.#onJobEnd = resolve))
         continue
       }
-      const deliveries = await this.#parts.consumer.take({ recordsMax, waitMs: Math.min(lookMs, untilIdle), signal })
+      const deliveries = await take({ recordsMax, waitMs: Math.min(lookMs, untilIdle), signal })
       // Even after a stop: they have used up a try.
       for (const delivery of deliveries) this.#start(delivery)
       if (this.#running.size === 0 && (await this.#isFinished())) return

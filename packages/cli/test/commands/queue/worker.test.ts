@@ -29,6 +29,8 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
   }
   const parts: WorkerParts = {
     group: 'jobs',
+    topics: ['jobs'],
+    priority: [],
     consumer: {
       get seesAll() {
         return queue.seesAll
