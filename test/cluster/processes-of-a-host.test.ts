@@ -139,8 +139,9 @@ test('SIGHUP with a bad file changes nothing', async () => {
 })
 
 test('SIGTERM ends all with code 0, and what was acknowledged was read', async () => {
+  await load.stopWriting()
+  await until('all that was acknowledged is read', () => load.consumed.size >= load.acknowledged.size)
   await load.stop()
-  expect(load.consumed.size).toBeGreaterThanOrEqual(load.acknowledged.size)
   host.signal('SIGTERM')
   expect(await host.ended).toBe(0)
   expect(await pidOf(1)).toBe(0)

@@ -15,6 +15,8 @@ export interface Load {
   readonly pauseMs: number
   /** Sends that ended in an error although the client retried. */
   readonly failures: readonly string[]
+  /** The readers go on. */
+  stopWriting(): Promise<void>
   stop(): Promise<void>
 }
 
@@ -64,6 +66,10 @@ export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReade
 
   const reader = startTailReader(layout, topic, partitions)
   const writers = [1, 2, 3].map(write)
+  async function stopWriting(): Promise<void> {
+    life.running = false
+    await Promise.all(writers)
+  }
   let stopped: Promise<void> | undefined
   return {
     partitions,
@@ -74,11 +80,7 @@ export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReade
     get pauseMs() {
       return life.pauseMs
     },
-    stop: () =>
-      (stopped ??= (async () => {
-        life.running = false
-        await Promise.all(writers)
-        await reader.stop()
-      })())
+    stopWriting,
+    stop: () => (stopped ??= stopWriting().then(() => reader.stop()))
   }
 }
