@@ -7,6 +7,7 @@ import type { Producer } from 'kafkajs'
 import { authorizer } from '../../packages/broker/test/support/acls.ts'
 import { blocksOf } from '../docs/blocks.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { run, type RunResult } from '../support/run.ts'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
@@ -98,6 +99,16 @@ test('while all is well, the commands tell where the records are', async () => {
     /^tiered: 0 B on the leaders, [1-9].* in the bucket, 0 B to upload$/m
   )
   expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* of 2 tiered partitions/m)
+})
+
+test('the console counts the bucket when it tells what a lower retention.bytes deletes', async () => {
+  const { json } = await http(`${urlOf(cluster)}/console/api/configs/topic/orders/preview`, {
+    headers: { 'x-gregor-console': '1' },
+    json: { key: 'retention.bytes', to: '1' }
+  })
+  expect(json).toMatchObject({
+    effects: [{ text: expect.stringContaining('deletes up to 7 records'), isHarmful: true }]
+  })
 })
 
 test('why and doctor name the cause while the bucket is full, and no longer', async () => {

@@ -26,7 +26,7 @@ const remark = (text: string): ConfigEffect => ({ text, isHarmful: false })
 
 /** What a change of a topic's configs will do to its records and its producers. */
 export function effectsOf(change: TopicChange): ConfigEffect[] {
-  return [retention, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
+  return [retention, tier, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
 }
 
 function retention({ before, after, partitions, checkEveryMs }: TopicChange): ConfigEffect | undefined {
@@ -51,6 +51,11 @@ function lostShare({ bytes, records, expired }: PartitionFacts, bytesMax: number
   if (records === undefined || expired === undefined) return undefined
   if (bytesMax < 0) return expired / records
   return bytes === undefined ? undefined : Math.max(expired / records, bytes > bytesMax ? 1 - bytesMax / bytes : 0)
+}
+
+function tier({ before, after }: TopicChange): ConfigEffect | undefined {
+  if (!before['remote.storage.enable'] || after['remote.storage.enable']) return undefined
+  return harm('It deletes the records that only the bucket has. Undoing the change does not bring them back.')
 }
 
 function compaction({ before, after }: TopicChange): ConfigEffect | undefined {

@@ -3,6 +3,7 @@ import { type HttpRequest, rights } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { extentsOf } from '../topics/extents.ts'
 import { offsetsAt } from '../topics/offsets.ts'
+import { tieredSizes } from '../topics/tier.ts'
 import { configOf, sourcesOf, topicOf } from '../topics/topic-of.ts'
 import type { ConfigEdit, ConfigEffect } from './answers.ts'
 import { effectsOf, type PartitionFacts } from './effects.ts'
@@ -30,10 +31,11 @@ export async function foreseeTopic(
 
 async function measure(
   request: HttpRequest,
-  { partitions }: TopicImage,
+  { name, partitions }: TopicImage,
   retentionMs: number
 ): Promise<PartitionFacts[]> {
   const { starts, ends, sizes } = await extentsOf(request, partitions)
+  const tiered = configOf(request.node, name)['remote.storage.enable'] ? await tieredSizes(request, name) : undefined
   const oldestMs = Math.max(0, Math.floor(request.node.clock.wallMs() - retentionMs))
   const kept = retentionMs < 0 ? starts : await offsetsAt(request.session.cluster, partitions, oldestMs)
   return partitions.map((partition) => {
@@ -42,7 +44,7 @@ async function measure(
     return {
       replicas: partition.replicas.length,
       inSync: partition.isr.length,
-      bytes: sizes(partition.leader, partition),
+      bytes: tiered === undefined ? sizes(partition.leader, partition) : tiered.get(partition.partition),
       records: upTo(end),
       expired: upTo(firstKept === -1 ? end : firstKept)
     }

@@ -1,6 +1,6 @@
 import { partitionText } from '@gregor/cli/client/partitions'
 import { some } from '@gregor/cli/commands/doctor/finding'
-import { type TierReports, tierSizes, tierUrl } from '@gregor/cli/commands/tier/tier-reports'
+import { type LeaderTier, type TierReports, tierSizes, tierUrl } from '@gregor/cli/commands/tier/tier-reports'
 import { troubleText } from '@gregor/cli/commands/tier/tier-text'
 import { tierTroubles } from '@gregor/cli/commands/tier/troubles'
 import { type HttpRequest, rights } from '@gregor/http'
@@ -21,4 +21,22 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
       return `${sentence(text)} ${sentence(trouble.todo)}`
     })
   }
+}
+
+/** About what `retention.bytes` counts, by partition: the bucket, and what it lacks. Unknown sizes are undefined. */
+export async function tieredSizes(
+  request: HttpRequest,
+  topic: string
+): Promise<ReadonlyMap<number, number | undefined>> {
+  if (!request.caller.may(rights.cluster.describe) || !request.caller.may(rights.topic.describe, topic))
+    return new Map()
+  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic }))
+  return new Map(
+    partitions.map((report) => [report.partition, report.remote && report.remote.bytes + onlyLocalBytes(report)])
+  )
+}
+
+function onlyLocalBytes({ localBytes, localStartOffset, tierEndOffset, logEndOffset }: LeaderTier): number {
+  const lacked = logEndOffset - Math.max(tierEndOffset, localStartOffset)
+  return lacked > 0 ? (localBytes * lacked) / (logEndOffset - localStartOffset) : 0
 }

@@ -31,6 +31,12 @@ test('retention bites a compacted topic only once it also deletes', () => {
   expect(told({ 'cleanup.policy': ['delete'] }, { expired: 100 }, compacted)).toContain('deletes up to 100 records')
 })
 
+test('turning the tier off warns of the records that only the bucket has', () => {
+  const tiered = { 'remote.storage.enable': true }
+  expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain('deletes the records that only the bucket has')
+  expect(told(tiered)).toBe('')
+})
+
 test('a harmless change warns of nothing', () => {
   expect(told({ 'compression.type': 'lz4' }, { expired: 100, inSync: 1 })).toBe('')
 })
