@@ -111,6 +111,23 @@ test('a preview decodes the next record by its schema', async () => {
   expect(json).toMatchObject({ moves: [{ from: null, next: { key: null, value: '42' } }] })
 })
 
+test('records are decoded and copied in the context that has the subject of their topic', async () => {
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+    admin.createTopics({ topics: [{ topic: 'linked', numPartitions: 1 }] })
+  )
+  const register = async (subject: string, schema: string) =>
+    (await http(`${urlOf(cluster)}/subjects/${subject}/versions`, { json: { schema } })).json
+  expect([await register('other', '"long"'), await register(':.eu:linked-key', '"string"')]).toEqual([
+    { id: 1 },
+    { id: 1 }
+  ])
+  const key = { encoding: 'schema', schemaId: 1, text: '"ada"' }
+  expect((await ask('topics/linked/records', { json: { key, value: { isNull: true } } })).status).toBe(200)
+  expect((await ask('topics/linked/records/0/0')).json).toMatchObject({ key: { text: '"ada"' }, draft: { key } })
+  const { json } = await ask('group/preview?id=billing', { json: { to: 'earliest', topic: 'linked' } })
+  expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
+})
+
 test('old offsets outlive the broker that moved them, also where there were none', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })

@@ -2,11 +2,18 @@ import { type Caller, HttpError } from '@gregor/http'
 import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
 import { mayRead, mayReadVersion, requireRight, requireVersion } from './access.ts'
 import { Comparer } from './comparer.ts'
-import { configInForce, existingVersion, existingVersions, unaliased, versionsTagged } from './core/queries.ts'
+import {
+  configInForce,
+  existingVersion,
+  existingVersions,
+  namesakeWith,
+  unaliased,
+  versionsTagged
+} from './core/queries.ts'
 import { sourceOf } from './core/references.ts'
 import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
-import { contextOf, qualified } from './core/subject.ts'
+import { contextOf, qualified, topicOf } from './core/subject.ts'
 import { findRegistered, lookUp, type Submission, tryOut } from './proposals.ts'
 import { Store, type StorePorts } from './store/store.ts'
 
@@ -46,6 +53,14 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
+  /** The schema that a key or value of a topic names, in the context that has it for a subject of that topic. */
+  async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
+    const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
+    return ofValue === undefined || topicOf(ofValue.subject) === topic
+      ? ofValue
+      : this.schemaOf(caller, tag, `${topic}-key`)
+  }
+
   /** The versions with an id or a GUID that the caller may read. Those of `subject` are first. */
   async usesOf(caller: Caller, tag: SchemaTag, subject = ''): Promise<Version[]> {
     const uses = await this.store.find((state, isCurrent) => {
@@ -65,13 +80,21 @@ export class Registry {
     return uses ?? []
   }
 
-  async version(caller: Caller, subject: string, name: VersionName, { deleted = false } = {}): Promise<ResolvedSchema> {
-    const search = (state: RegistryState): ResolvedSchema => {
-      const place = { subject: unaliased(state, qualified(subject)), version: name === 'latest' ? -1 : name }
+  /** With `inAnyContext`, other contexts are searched for a version that the default one lacks. */
+  async version(
+    caller: Caller,
+    subject: string,
+    name: VersionName,
+    { deleted = false, inAnyContext = false } = {}
+  ): Promise<ResolvedSchema> {
+    const search = (state: RegistryState, isCurrent: boolean): ResolvedSchema => {
+      const named = unaliased(state, qualified(subject))
+      const namesake = inAnyContext && isCurrent ? namesakeWith(state, named, name, { deleted }) : undefined
+      const place = { subject: namesake ?? named, version: name === 'latest' ? -1 : name }
       requireVersion(caller, state, place)
       return this.#resolved(existingVersion(state, place.subject, name, { deleted }))
     }
-    return name === 'latest' ? search(await this.store.current()) : this.store.find(search)
+    return name === 'latest' ? search(await this.store.current(), true) : this.store.find(search)
   }
 
   async register(

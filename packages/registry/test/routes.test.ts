@@ -238,6 +238,21 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
+  test('give a version that the default one lacks, such as the reference of a schema that was found by its id', async () => {
+    const { ask } = await filled()
+    for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
+    for (const version of ['1', 'latest'])
+      expect(await ask(`GET /subjects/t/versions/${version}`)).toEqual({
+        subject: ':.c:t',
+        version: 1,
+        id: 1,
+        ...third
+      })
+    expect(await ask('GET /subjects/s/versions/1')).toMatchObject({ subject: 's' })
+    expect(await ask('GET /contexts/.d/subjects/t/versions/1')).toBe(40401)
+    expect(await ask('DELETE /subjects/t/versions/1')).toBe(40401)
+  })
+
   test('stand between the level of a subject and the global one', async () => {
     const { ask } = new Registries()
     for (const [path, compatibility] of [

@@ -11,6 +11,8 @@ import type { NextRecord } from './answers.ts'
 const partitionsMax = 50
 const glimpseBytes = 80
 
+type TopicRecord = KafkaRecord & { readonly topic: string }
+
 /** The records at the first of some positions, by `partitionText`, as far as the caller may read them. */
 export async function nextRecords(
   request: HttpRequest,
@@ -24,13 +26,16 @@ export async function nextRecords(
       const records = await recordsAt(leader, position)
       const record = typeof records === 'object' ? firstRecord(records) : records
       if (record === undefined) continue
-      found.set(partitionText(position), record === 'end' ? record : await shown(request, record))
+      found.set(
+        partitionText(position),
+        record === 'end' ? record : await shown(request, { ...record, topic: position.topic })
+      )
     }
   })
   return found
 }
 
-async function shown(request: HttpRequest, record: KafkaRecord): Promise<NextRecord> {
+async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRecord> {
   const side = async (name: 'key' | 'value') =>
     glimpse((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
   return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
@@ -39,13 +44,13 @@ async function shown(request: HttpRequest, record: KafkaRecord): Promise<NextRec
 /** As JSON, if it names a schema that fits. Rejects when the registry is away or closed to the caller. */
 async function decoded(
   { node, caller }: HttpRequest,
-  record: KafkaRecord,
+  record: TopicRecord,
   side: 'key' | 'value'
 ): Promise<Buffer | undefined> {
   const bytes = record[side]
   const header = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
   const tag = bytes && readSchemaTag(bytes, header)
-  const schema = tag && (await registryOf(node).schemaOf(caller, tag))
+  const schema = tag && (await registryOf(node).schemaInTopic(caller, tag, record.topic))
   const payload = schema && readPayload(schema.source.type, bytes, header)
   if (!payload) return undefined
   const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain' })

@@ -69,10 +69,12 @@ async function encodeBySchema(request: HttpRequest, draft: Fields, name: string)
     : new HttpError(422, `${name} does not fit schema ${id}: ${message}`)
 }
 
-async function schemaOf({ node, caller }: HttpRequest, draft: Fields, name: string): Promise<ResolvedSchema> {
+async function schemaOf({ node, caller, param }: HttpRequest, draft: Fields, name: string): Promise<ResolvedSchema> {
   const registry = registryOf(node)
   if (draft.anyText('subject') !== '') return registry.version(caller, draft.text('subject'), 'latest')
-  const found = draft.has('schemaId') ? await registry.schemaOf(caller, { id: draft.integer('schemaId') }) : undefined
+  const found = draft.has('schemaId')
+    ? await registry.schemaInTopic(caller, { id: draft.integer('schemaId') }, param('topic'))
+    : undefined
   if (found === undefined) throw new HttpError(422, `${name} needs a schema. Choose a subject.`)
   return found
 }

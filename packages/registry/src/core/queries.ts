@@ -71,6 +71,18 @@ export function namesakes(state: RegistryState, subject: string): string[] {
     : [subject]
 }
 
+/** The first of the namesakes of a subject that has the version. */
+export function namesakeWith(
+  state: RegistryState,
+  subject: string,
+  name: VersionName,
+  { deleted = false } = {}
+): string | undefined {
+  const fits = (version: Version): boolean =>
+    (deleted || isLive(version)) && (name === 'latest' || version.version === name)
+  return namesakes(state, subject).find((namesake) => state.versionsOf(namesake).some(fits))
+}
+
 /** The versions that have an id or a GUID. Each context counts its own ids, so `hint` tells which one is meant. */
 export function versionsTagged(state: RegistryState, tag: SchemaTag, hint = globalScope): Version[] {
   if ('guid' in tag) return state.withGuid(tag.guid.toLowerCase())

@@ -84,7 +84,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
 ]
 
 const namedVersion = (call: Call, deleted = call.flag('deleted')): Promise<ResolvedSchema> =>
-  call.registry.version(call.caller, call.subject, call.version, { deleted })
+  call.registry.version(call.caller, call.subject, call.version, { deleted, inAnyContext: true })
 
 const deletion = async (call: Call) => ({
   scope: unaliased(await call.state(), call.subject),

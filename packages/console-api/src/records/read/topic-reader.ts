@@ -26,6 +26,7 @@ const unpaced: Stride = { restMs: 0, sliceBytes }
 /** Reads records of a topic for one request: it fetches slices, has the worker open them, and rests in between. */
 export class TopicReader {
   readonly #request: HttpRequest
+  readonly #topic: string
   readonly #shared: Shared
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
@@ -36,6 +37,7 @@ export class TopicReader {
 
   constructor(request: HttpRequest, topic: TopicImage, options: Partial<ReadOptions> = {}) {
     this.#request = request
+    this.#topic = topic.name
     this.#shared = request.node.part(shared)
     this.#readAs = options.readAs ?? { key: 'auto', value: 'auto' }
     this.#slicer = new Slicer(createFetcher(request, topic, options.readCommitted ?? false))
@@ -100,7 +102,7 @@ export class TopicReader {
   async #lookUp(tag: SchemaTag): Promise<KnownSchema> {
     const { node, caller } = this.#request
     try {
-      const found = await registryOf(node).schemaOf(caller, tag)
+      const found = await registryOf(node).schemaInTopic(caller, tag, this.#topic)
       return found ? ok({ id: found.id, source: found.source }) : err(`${tagText(tag)} is not in the registry`)
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
