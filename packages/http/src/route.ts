@@ -21,5 +21,7 @@ export interface Route {
   readonly access?: 'users' | 'guests' | 'brokers'
   /** It changes nothing, though its method is not GET: a read-only console may call it. */
   readonly isReadOnly?: true
+  /** It gives its answer only once, though its method is GET: HEAD, which would lose that answer, is refused. */
+  readonly consumes?: true
   readonly handle: (request: HttpRequest) => Answer | Promise<Answer>
 }

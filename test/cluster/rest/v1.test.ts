@@ -65,6 +65,13 @@ describe('writing', () => {
     expect(await curl.records('copy')).toEqual(await curl.records('original'))
   })
 
+  test('with a schema, the value of a line keeps its type', async () => {
+    await curl.createTopic('mixed')
+    await curl.post('/subjects/mixed-value/versions', { schema: '["int","string"]' })
+    await write('mixed?lines=records&schema=latest', '{"value":"42"}\n{"value":42}\n{"value":null}', lines)
+    expect(await values('mixed')).toEqual(['42', 42, null])
+  })
+
   test('a failed upload says which lines to send again', async () => {
     await curl.createTopic('small', 1, { 'max.message.bytes': '200' })
     const broken = await write('small', '[1]\n[2\n', lines)

@@ -182,6 +182,14 @@ describe('a consumer instance', () => {
     expect(valuesOf((await read(instance)).json)).toEqual([1, 2])
   })
 
+  test('loses no records to HEAD', async () => {
+    await curl.createTopic('peeked')
+    await write('peeked', 1)
+    const instance = await assigned('peeked')
+    expect((await fetch(`${curl.url}${instance}/records?timeout=30000`, { method: 'HEAD' })).status).toBe(405)
+    expect(valuesOf((await read(instance)).json)).toEqual([1])
+  })
+
   test('says what its state does not allow', async () => {
     await curl.createTopic('states')
     const instance = await assigned('states', { name: 'only' })

@@ -1,6 +1,7 @@
 import { asError, type Scheduler } from '@gregor/base'
 import type { BrokerMemory } from '@gregor/broker'
 import { HttpError } from '../http-error.ts'
+import type { Headers } from '../message.ts'
 import { onAbort, within } from '../waiting.ts'
 
 export const bodyBytesByDefault = 1024 * 1024
@@ -50,6 +51,14 @@ export class Bodies {
     }
     return Buffer.concat(parts, bytes)
   }
+}
+
+/** A compressed body would be taken for the record itself. Other values pass, since some clients name their charset here. */
+export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
+  if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return
+  throw new HttpError(415, `The body is compressed (Content-Encoding: ${encoding}). Send it without compression.`, {
+    headers: { 'accept-encoding': 'identity' }
+  })
 }
 
 /** Undefined when the body is empty. */

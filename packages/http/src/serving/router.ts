@@ -36,7 +36,9 @@ export class Router {
     const parts = split(path)
     const decoded = parts.map(decode)
     const fitting = this.#patterns.filter(({ segments }) => fits(segments, decoded))
-    const found = fitting.find(({ route }) => route.method === (method === 'HEAD' ? 'GET' : method))
+    const found = fitting.find(
+      ({ route }) => route.method === (method === 'HEAD' && route.consumes !== true ? 'GET' : method)
+    )
     if (found === undefined) throw fitting.length === 0 ? unknownPath(path) : wrongMethod(method, fitting)
     const params = new Map<string, string>()
     for (const [index, { kind, text }] of found.segments.entries()) {

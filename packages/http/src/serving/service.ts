@@ -16,7 +16,7 @@ import { httpMetrics } from '../metrics.ts'
 import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
 import { onAbort, within } from '../waiting.ts'
-import { Bodies } from './bodies.ts'
+import { Bodies, requirePlainBody } from './bodies.ts'
 import { type Incoming, requestOf } from './exchange.ts'
 import { Parts, stops } from './parts.ts'
 import { type Match, Router, unknownPath } from './router.ts'
@@ -156,6 +156,7 @@ export class HttpService {
     checkBrowserRules(route, incoming.headers, this.node)
     this.#checkServing(route)
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
+    requirePlainBody(incoming.headers)
     if (visit.isValid !== undefined) this.#endWithLogin(incoming, visit.isValid)
     const request = this.#requestOf(incoming, match, { client: visit.client, isForwarded: false })
     visits.set(request, visit)

@@ -45,6 +45,12 @@ test('a broker that does not serve yet shows only the console, and only where no
 describe('a body', () => {
   const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
 
+  test('that is compressed is refused, and not taken for the data itself', async () => {
+    const { status } = await serve([echo])
+    const sent = (encoding: string) => status('/echo', { body: '1', headers: { 'content-encoding': encoding } })
+    expect([await sent('gzip'), await sent('Identity')]).toEqual([415, 200])
+  })
+
   test.each([
     ['100 levels', 200, nested(100)],
     ['101 levels', 400, nested(101)],

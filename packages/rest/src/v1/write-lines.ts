@@ -98,7 +98,7 @@ async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<
 }
 
 /** Undefined for an empty line. */
-function recordOf(text: Buffer, line: number, { common, lines }: LineWriting): LineRecord | undefined {
+function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWriting): LineRecord | undefined {
   if (text.every((byte) => byte === 0x20)) return undefined
   const document = parsed(text, `Line ${line}`)
   if (lines === 'values') return { ...common, value: text, line }
@@ -110,7 +110,7 @@ function recordOf(text: Buffer, line: number, { common, lines }: LineWriting): L
   }))
   return {
     key: bytesIn(fields, 'key') ?? common.key,
-    value: bytesIn(fields, 'value'),
+    value: (encoder === undefined ? bytesIn : jsonIn)(fields, 'value'),
     headers: [...(common.headers ?? []), ...headers],
     partition: fields.integer('partition') ?? common.partition,
     timestamp: fields.long('timestamp') ?? common.timestamp,
@@ -124,6 +124,12 @@ function bytesIn(fields: Fields, name: string): Buffer | null {
   if (value === undefined) return null
   const bytes = isJsonObject(value) && value.size === 1 ? fields.object(name)?.base64('base64') : undefined
   return bytes ?? Buffer.from(typeof value === 'string' ? value : printJson(value))
+}
+
+/** For a schema, a string keeps its quotes: without them "42" would be a number. */
+function jsonIn(fields: Fields, name: string): Buffer | null {
+  const value = fields.json(name)
+  return value === undefined ? null : Buffer.from(printJson(value))
 }
 
 async function encoded(records: readonly LineRecord[], { encoder }: LineWriting): Promise<readonly LineRecord[]> {

@@ -43,7 +43,14 @@ export const v2ConsumerRoutes: readonly Route[] = [
   onInstance('DELETE', 'subscription', 'Gives up all partitions.', ({ instance }) => instance.unsubscribe()),
   onInstance('POST', 'assignments', 'Chooses partitions, without joining the group.', assign),
   onInstance('GET', 'assignments', 'Lists the partitions.', ({ instance: { partitions } }) => ({ partitions })),
-  { method: 'GET', path: `${instancePath}/records`, doc: 'Reads the next records.', right, handle: atHome(read) },
+  {
+    method: 'GET',
+    path: `${instancePath}/records`,
+    doc: 'Reads the next records.',
+    right,
+    consumes: true,
+    handle: atHome(read)
+  },
   onInstance('POST', 'offsets', 'Commits the given records, or all that were read.', commit),
   onInstance('GET', 'offsets', 'Shows the committed offsets of the partitions in the body.', committed),
   onInstance('POST', 'positions', 'Moves to offsets or times.', seek),
