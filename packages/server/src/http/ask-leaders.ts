@@ -1,4 +1,4 @@
-import { HttpError, type HttpRequest } from '@gregor/http'
+import { HttpError, type HttpRequest, json, type Route } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 
 const timeoutMs = 3000
@@ -35,8 +35,44 @@ interface Gathered<Answer> {
   readonly missing: readonly string[]
 }
 
+/** What only the leaders of partitions know. */
+interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
+  /** Fails unless the caller may see what is asked for. */
+  readonly questionOf: (request: HttpRequest) => Question
+  readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]
+  readonly here: (request: HttpRequest, question: Question) => Part
+  readonly join: (parts: readonly Part[]) => object
+}
+
+/** The route at which any broker gathers a report, and the one at which it asks each leader for its part. */
+export function reportRoutes<Question, Part>({
+  questionOf,
+  brokersFor,
+  here,
+  join,
+  ...row
+}: Report<Question, Part>): Route[] {
+  const localPath = `${row.path}/local`
+  async function gather(request: HttpRequest): Promise<object> {
+    const brokers = brokersFor(request.node, questionOf(request))
+    const { answers, missing } = await askEach<Part>(request, brokers, `${localPath}?${request.query.toString()}`)
+    return { ...join(answers), missing }
+  }
+  return [
+    { ...row, method: 'GET', handle: async (request) => json(await gather(request)) },
+    {
+      ...row,
+      method: 'GET',
+      path: localPath,
+      doc: 'The same for the partitions that this broker leads.',
+      access: 'brokers',
+      handle: (request) => json(here(request, questionOf(request)))
+    }
+  ]
+}
+
 /** Asks brokers in the name of the caller. */
-export async function askEach<Answer>(
+async function askEach<Answer>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
   url: string

@@ -1,11 +1,11 @@
 import { content, type Route } from '@gregor/http'
 import { sessionRoutes } from '@gregor/http/server'
+import { registryRoutes } from '@gregor/registry'
+import { restRoutes } from '@gregor/rest'
 import { adminRoutes } from '../node/admin-answers.ts'
 import { routes as consoleRoutes } from './console-routes.ts'
 import { pageRoutes } from './page-routes.ts'
 import { routes as recoveryRoutes } from './recovery-routes.ts'
-import { routes as registryRoutes } from './registry-routes.ts'
-import { routes as restRoutes } from './rest-routes.ts'
 import { routes as shareRoutes } from './share-routes.ts'
 import { routes as tierRoutes } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
@@ -28,12 +28,12 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
     {
       title: 'Records, topics and groups',
       introduction: 'The [guide to HTTP](../http.md) has examples.',
-      routes: [...restRoutes(wiring), ...shareRoutes(wiring), ...tierRoutes(wiring), ...recoveryRoutes(wiring)]
+      routes: [...restRoutes, ...shareRoutes(wiring), ...tierRoutes(wiring), ...recoveryRoutes(wiring)]
     },
     {
       title: 'Schema registry',
       introduction: 'The [guide to the registry](../schema-registry.md) has examples.',
-      routes: registryRoutes(wiring)
+      routes: registryRoutes
     },
     {
       title: 'Console',

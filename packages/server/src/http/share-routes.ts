@@ -2,36 +2,24 @@ import {
   type GroupReports,
   type LeaderReport,
   type ReportQuestion,
-  reportsPath,
-  reportsUrl
+  reportsPath
 } from '@gregor/cli/commands/why/share-reports'
-import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, rights, type Route } from '@gregor/http'
 import type { ShareReports } from '@gregor/share'
-import { askEach, leadersIn, numberIn, partitionsIn, topicsIn } from './ask-leaders.ts'
+import { leadersIn, numberIn, partitionsIn, reportRoutes, topicsIn } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
 
-const localPath = `${reportsPath}/local`
-const right = 'Describe on the group and the topic'
-
-export const routes = (wiring: Wiring): readonly Route[] => [
-  {
-    method: 'GET',
+export const routes = (wiring: Wiring): readonly Route[] =>
+  reportRoutes({
     path: reportsPath,
     doc: 'Which records of the share group `?group=NAME` are held or wait, as `gregor why` shows it. `topic`, `partition` and `offset` narrow it.',
-    right,
-    handle: async (request) => json(await gather(request, questionOf(request)))
-  },
-  {
-    method: 'GET',
-    path: localPath,
-    doc: 'The same for the partitions that this broker leads.',
-    right,
-    access: 'brokers',
-    handle: (request) => json(reportsHere(request, questionOf(request), wiring.running().shares))
-  }
-]
+    right: 'Describe on the group and the topic',
+    questionOf,
+    brokersFor: leadersIn,
+    here: (request, question) => reportsHere(request, question, wiring.running().shares),
+    join: (parts): Omit<GroupReports, 'missing'> => ({ partitions: parts.flat() })
+  })
 
-/** Fails unless the caller may see what is asked for. */
 function questionOf({ query, caller }: HttpRequest): ReportQuestion {
   const group = query.get('group')
   const topic = query.get('topic') ?? undefined
@@ -44,12 +32,6 @@ function questionOf({ query, caller }: HttpRequest): ReportQuestion {
     partition: numberIn({ query }, 'partition', 'topic'),
     offset: numberIn({ query }, 'offset', 'partition')
   }
-}
-
-async function gather(request: HttpRequest, question: ReportQuestion): Promise<GroupReports> {
-  const url = reportsUrl(question).replace(reportsPath, localPath)
-  const { answers, missing } = await askEach<LeaderReport[]>(request, leadersIn(request.node, question), url)
-  return { partitions: answers.flat(), missing }
 }
 
 function reportsHere({ node, caller }: HttpRequest, question: ReportQuestion, shares: ShareReports): LeaderReport[] {

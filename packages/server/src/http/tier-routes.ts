@@ -1,36 +1,20 @@
-import {
-  type LeaderTier,
-  type TierQuestion,
-  type TierReports,
-  tierPath,
-  tierUrl
-} from '@gregor/cli/commands/tier/tier-reports'
-import { type HttpRequest, json, rights, type Route } from '@gregor/http'
-import { askEach, leadersIn, numberIn } from './ask-leaders.ts'
+import { type LeaderTier, type TierQuestion, type TierReports, tierPath } from '@gregor/cli/commands/tier/tier-reports'
+import { type HttpRequest, rights, type Route } from '@gregor/http'
+import { leadersIn, numberIn, reportRoutes } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
-
-const localPath = `${tierPath}/local`
-const right = 'Describe on the cluster and on each topic'
 
 type OfBroker = Omit<TierReports, 'missing'>
 
-export const routes = (wiring: Wiring): readonly Route[] => [
-  {
-    method: 'GET',
+export const routes = (wiring: Wiring): readonly Route[] =>
+  reportRoutes({
     path: tierPath,
     doc: 'What tiered partitions have in the bucket, what waits for its upload, and what fails, as `gregor why` shows it. `topic` and `partition` narrow it.',
-    right,
-    handle: async (request) => json(await gather(request, questionOf(request)))
-  },
-  {
-    method: 'GET',
-    path: localPath,
-    doc: 'The same for the partitions that this broker leads.',
-    right,
-    access: 'brokers',
-    handle: (request) => json(reportsHere(request, questionOf(request), wiring))
-  }
-]
+    right: 'Describe on the cluster and on each topic',
+    questionOf,
+    brokersFor,
+    here: (request, question) => reportsHere(request, question, wiring),
+    join
+  })
 
 /** Of the tiered partitions that this broker leads. */
 export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
@@ -39,7 +23,7 @@ export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
   return (running().tier?.reports() ?? []).map((report) => ({ ...report, ...here }))
 }
 
-/** Fails unless the caller may see what is asked for. The messages name the bucket and its address, which are the cluster's. */
+/** The messages name the bucket and its address, which are the cluster's. */
 function questionOf(request: HttpRequest): TierQuestion {
   const { query, caller } = request
   const topic = query.get('topic') ?? undefined
@@ -48,17 +32,17 @@ function questionOf(request: HttpRequest): TierQuestion {
   return { topic, partition: numberIn(request, 'partition', 'topic') }
 }
 
-async function gather(request: HttpRequest, question: TierQuestion): Promise<TierReports> {
-  const { node } = request
-  const live = [...node.metadata.image.brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : id))
-  const brokers = question.topic === undefined ? live : leadersIn(node, question)
-  const { answers, missing } = await askEach<OfBroker>(request, brokers, tierUrl(question).replace(tierPath, localPath))
+function brokersFor(node: HttpRequest['node'], question: TierQuestion): number[] {
+  if (question.topic !== undefined) return leadersIn(node, question)
+  return [...node.metadata.image.brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : id))
+}
+
+function join(parts: readonly OfBroker[]): OfBroker {
   const inOrder = (a: LeaderTier, b: LeaderTier): number =>
     a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
   return {
-    partitions: answers.flatMap(({ partitions }) => partitions).sort(inOrder),
-    withoutBucket: answers.flatMap(({ withoutBucket }) => withoutBucket),
-    missing
+    partitions: parts.flatMap(({ partitions }) => partitions).sort(inOrder),
+    withoutBucket: parts.flatMap(({ withoutBucket }) => withoutBucket)
   }
 }
 

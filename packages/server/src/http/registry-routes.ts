@@ -1,5 +1,0 @@
-import { registryRoutes } from '@gregor/registry'
-import type { Route } from '@gregor/http'
-import type { Wiring } from './wiring.ts'
-
-export const routes: (wiring: Wiring) => readonly Route[] = () => registryRoutes
