@@ -1,7 +1,7 @@
 import { Offset } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
-import { bodyOf, getIfThere } from './bucket.ts'
+import { bodyOf, BucketError, getIfThere } from './bucket.ts'
 import type { Catalog } from './catalog.ts'
 import { startKey, type TierObject } from './core/object-keys.ts'
 import type { TierServices } from './services.ts'
@@ -43,14 +43,17 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
   if (useless.length === 0) return
   const { bucket } = services.ports
   const meters = services.meters.of(log.identity.topic)
+  const noteStart = (): Promise<void> => bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
   try {
-    await bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
+    // A full bucket takes the note only when deletions have made room.
+    const isNoted = await noteStart().then(() => true, falseIfFull)
     for (const object of useless) {
       signal.throwIfAborted()
       meters.deleteRequests.inc()
       await bucket.delete(object.key)
       catalog.remove(object)
     }
+    if (!isNoted) await noteStart()
   } catch (error) {
     meters.deleteErrors.inc()
     throw error
@@ -67,6 +70,11 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (next <= log.logStartOffset) return
   const noted = await getIfThere(services.ports.bucket, startKey(log.identity))
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
+}
+
+function falseIfFull(error: unknown): false {
+  if (error instanceof BucketError && error.fault === 'full') return false
+  throw error
 }
 
 /** Resolves with whether all live replicas have it. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { at } from '../../log/test/support/logs.ts'
+import { startKey } from '../src/core/object-keys.ts'
 import { BucketError } from '../src/index.ts'
 import { TieredLeader } from './support/tiered-leader.ts'
 
@@ -76,6 +77,19 @@ describe('retention over both tiers', () => {
     await leader.round()
     expect(leader.objects).toEqual([])
   })
+})
+
+test('a shorter retention makes room in a bucket that is full', async () => {
+  const leader = await TieredLeader.start()
+  await leader.write(4)
+  await leader.round()
+  leader.before = ({ kind }) => {
+    if (kind === 'put' && leader.objects.length >= 3) throw new BucketError('full', 'the bucket is full')
+  }
+  leader.log.setConfig({ ...leader.log.config, 'retention.bytes': 2 * BYTES })
+  await leader.round()
+  expect([leader.objects, leader.report.problems]).toEqual([['2-2'], []])
+  expect(String(leader.bucket.objects.get(startKey(leader.log.identity)))).toBe('2')
 })
 
 test('a deletion that outlasts each round does not keep segments from being uploaded', async () => {

@@ -25,7 +25,7 @@ export const topicPrefix = (topicId: string): string => `${topicId}/`
 export const partitionPrefix = ({ topicId, partition }: Place): string => `${topicPrefix(topicId)}${partition}/`
 /** Small objects about a topic. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
-/** Holds a log start in decimal digits. It is written before objects below that are deleted. */
+/** Holds a log start in decimal digits. It is written before objects below that are deleted, unless the bucket is full. */
 export const startKey = ({ topicId, partition }: Place): string => `${topicNotesPrefix(topicId)}start-${partition}`
 
 /** Sorts by the last offset. `random` keeps two leaders from writing the same key. */
