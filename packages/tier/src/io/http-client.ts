@@ -25,6 +25,8 @@ export interface HttpAnswer {
 
 /** The most that is read of an error, the least that counts as progress, and the most that is sent without asking. */
 const SMALL_BYTES = 64 * 1024
+/** A body is written in such pieces, and each counts as progress. TLS also keeps a copy of the piece. */
+const PIECE_BYTES = 512 * 1024
 /** Some proxies never say "100 Continue". */
 const CONTINUE_WAIT_MS = 1000
 /** S3 closes idle connections after a few seconds, and a request that meets this has to be repeated. */
@@ -123,7 +125,6 @@ class Exchange {
     for await (const chunk of body?.chunks() ?? []) {
       if (this.#isOver) return
       this.#waitsForChunk = false
-      this.#deadline.refresh()
       sentBytes += chunk.length
       if (sentBytes > body!.sizeBytes) break
       await this.#write(chunk)
@@ -147,11 +148,14 @@ class Exchange {
   }
 
   /** Resolves when the chunk may be overwritten. */
-  #write(chunk: Uint8Array): Promise<void> {
-    return new Promise((resolve) => {
-      this.#wake = resolve
-      this.#outgoing.write(chunk, () => resolve())
-    })
+  async #write(chunk: Uint8Array): Promise<void> {
+    for (let at = 0; at < chunk.length && !this.#isOver; at += PIECE_BYTES) {
+      this.#deadline.refresh()
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve
+        this.#outgoing.write(chunk.subarray(at, at + PIECE_BYTES), () => resolve())
+      })
+    }
   }
 
   #receive(incoming: IncomingMessage): void {

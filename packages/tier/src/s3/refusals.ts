@@ -90,11 +90,18 @@ export function saidIn(status: number, body: string): string {
   return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()
 }
 
+const certificateRemedies: Readonly<Record<string, string>> = {
+  ERR_TLS_CERT_ALTNAME_INVALID: 'It is for other hosts: check gregor.tier.endpoint and gregor.tier.path.style',
+  CERT_HAS_EXPIRED: 'Renew it, or set the clock of this host',
+  CERT_NOT_YET_VALID: 'Set the clock of this host'
+}
+
 /** Names the cause of a connection that failed, and its remedy. */
 export function connectionError(origin: string, cause: Error & { readonly code?: string }): BucketError {
   const { code = cause.message } = cause
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
-    const remedy = 'Name the file of its authority in the environment variable NODE_EXTRA_CA_CERTS'
+    const remedy =
+      certificateRemedies[code] ?? 'Name the file of its authority in the environment variable NODE_EXTRA_CA_CERTS'
     return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {

@@ -8,6 +8,7 @@ import { describe, expect, test } from '@jest/globals'
 import { CertificateAuthority } from '../../../../test/support/certificates.ts'
 import { bodyOf, listAll, type ObjectBody } from '../../src/bucket.ts'
 import { addressOf, urlOf } from '../../src/s3/address.ts'
+import { connectionError } from '../../src/s3/refusals.ts'
 import { type Answer, answer, bucketAt, mockServer, refusal, settingsWith } from '../support/mock-server.ts'
 
 const ok = answer(200)
@@ -257,6 +258,23 @@ describe('failures', () => {
     await expect(bucketAt(store, hasty).put('k', bodyOf(Buffer.alloc(32 << 20)))).rejects.toThrow('did not answer')
   })
 
+  test('gregor.tier.timeout.ms: a store that takes a large chunk slowly makes progress', async () => {
+    const store = await mockServer()
+    store.server.removeAllListeners('request').on('request', (request, response) => {
+      let bytes = 0
+      request.on('end', () => response.writeHead(200, { etag: '"1"' }).end())
+      request.on('data', ({ length }: Buffer) => {
+        const mebibytes = bytes >> 20
+        bytes += length
+        if (bytes >> 20 === mebibytes) return
+        request.pause()
+        setTimeout(() => request.resume(), 20)
+      })
+    })
+    const put = bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put('k', bodyOf(Buffer.alloc(80 << 20)))
+    await expect(put).resolves.toBeUndefined()
+  })
+
   test('gregor.tier.timeout.ms: the wait for a chunk does not count', async () => {
     const store = await mockServer(ok)
     await bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put(
@@ -271,6 +289,13 @@ describe('failures', () => {
     await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow('Check http or https')
     await once(store.server.close(), 'close')
     await expect(bucketAt(store).get('k')).rejects.toThrow(`${store.url} cannot be reached (ECONNREFUSED)`)
+  })
+
+  test.each([
+    ['ERR_TLS_CERT_ALTNAME_INVALID', 'gregor.tier.path.style'],
+    ['CERT_HAS_EXPIRED', 'Renew it']
+  ])('a certificate with %s has its own remedy', (code, remedy) => {
+    expect(connectionError('https://store', Object.assign(new Error(code), { code })).message).toContain(remedy)
   })
 
   test('a certificate that nobody has vouched for is refused', async () => {
