@@ -133,6 +133,16 @@ describe('gregor.version 3', () => {
   })
 })
 
+test('a tier that was turned off is remembered while a partition has no leader', () => {
+  const { controller, state, step } = withTopic()
+  controller.fence(1)
+  controller.fence(2)
+  alter(controller, 't', turnedOff)
+  step('swept')
+  step('forget')
+  expect([state(), alter(controller, 't', tiered)]).toEqual(['swept', expect.stringMatching('t-0 has no leader')])
+})
+
 describe('a deleted tiered topic', () => {
   const origin = { epoch: 50, partitions: [{ startOffset: 3, endOffset: 9, epochs: [] }] }
 

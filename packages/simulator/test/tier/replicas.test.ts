@@ -1,4 +1,5 @@
 // What the replicas of a tiered partition keep and copy, on whole nodes.
+import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { AlterReplicaLogDirsApi } from '@gregor/protocol/messages/alter-replica-log-dirs'
@@ -111,6 +112,23 @@ test('after an unclean election consumers read the history of the new leader, an
     expect(answers.flatMap(recordsIn).map(({ key }) => String(key))).toEqual(['shared', 'new'])
     expect(answers.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 2 })
   }
+})
+
+test('a tier is not turned on again before the only replica has heard that it was off', async () => {
+  const stage = await twoTiers(await startTiered({ 'broker.session.timeout.ms': 3_000 }, 3))
+  await moveTo(stage, 3)
+  stage.cluster.node(3).kill()
+  await stage.until(() => partitionOf(stage, 't').leader === -1)
+  const configure = (configs: Record<string, string>) => stage.configure('t', configs, ConfigResourceType.topic)
+  await configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' })
+  await stage.pass(3_000)
+  await expect(configure(tiered)).rejects.toThrow('t-0 has no leader')
+  stage.cluster.node(3).boot()
+  await stage.until(() => stage.cluster.atEase())
+  await configure(tiered)
+  await fill(stage, 't', [0])
+  await stage.until(() => stage.log('t', 3).tierEndOffset === 5)
+  expect(stage.log('t', 3).logStartOffset).toBe(4)
 })
 
 test('uploads and reads go on after a move to another log dir (KAFKA-16711)', async () => {

@@ -21,7 +21,7 @@ import { raiseFeature } from '../feature-levels.ts'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { defaultSources } from '../topic-rules.ts'
-import { type Consequences, tierLevel, tierOfTopic } from './tier-configs.ts'
+import { type Consequences, tierLevel, tierOfTopic, unawarePartition } from './tier-configs.ts'
 
 const refused = (message: string): Consequences => err(refusal(ErrorCode.INVALID_REQUEST, message))
 
@@ -50,8 +50,10 @@ function decide(state: ControllerState, change: TierChange, context: OperationCo
       return empty(state, topicId, context)
     case 'swept':
       return ok(present === 'emptying' ? [leftoverRecord(topicId, { state: 'swept' })] : [])
-    case 'forget':
-      return ok(present === 'swept' ? [leftoverRecord(topicId, undefined)] : [])
+    case 'forget': {
+      const isOver = present === 'swept' && unawarePartition(state, topicId) === undefined
+      return ok(isOver ? [leftoverRecord(topicId, undefined)] : [])
+    }
     case 'keep':
       return keep(state, topicId, { state: 'kept', deletedMs: context.wallMs, epoch: 0, manifest: change.manifest })
     case 'restore': {

@@ -1,4 +1,4 @@
-import { type BrokerId, err, ok, type Result } from '@gregor/base'
+import { type BrokerId, err, NO_BROKER, ok, type Result, type TopicId } from '@gregor/base'
 import {
   type BrokerConfigSources,
   brokerConfigSources,
@@ -51,10 +51,21 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
       `The earlier objects of topic ${name} are still being deleted from the bucket. Set remote.storage.enable=true when they are gone`
     )
   }
+  const unaware = leftover && unawarePartition(state, topicId)
+  if (unaware !== undefined) {
+    return invalid(
+      `${name}-${unaware} has no leader, and its replicas may not know that their objects are deleted. Set remote.storage.enable=true when it has one`
+    )
+  }
   const raised = raiseFeature(state, gregorVersion, tierLevel)
   if ('code' in raised) return err(raised)
   // An upload that arrives late is one of the topic's objects again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
+}
+
+/** A partition whose replicas may all have missed that the tier was turned off. They would look for its objects for ever. */
+export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
+  return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
 
 function enablingProblem(state: ControllerState, name: string, configs: Configs): string | undefined {
