@@ -41,7 +41,7 @@ import { logDirsOf } from './log-dirs-of.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { markerPorts } from './marker-ports.ts'
 import type { NodeTier } from './node-tier.ts'
-import { type DescriptorPlan, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
+import { type DescriptorPlan, descriptorUses, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
 import { topicSettings } from './topic-settings.ts'
 
 /** Whether the broker serves clients, and why not. */
@@ -168,7 +168,7 @@ async function openLogs({ config, platform, onFailure }: RunningNodeOptions): Pr
     folders: logDirs,
     metadataFolder: config.metadataDir,
     onFailure,
-    openFilesMax: planDescriptors(platform.openFilesLimit ?? Infinity, logDirs.length).logFiles,
+    openFilesMax: planDescriptors(platform.openFilesLimit ?? Infinity, descriptorUses(config)).logFiles,
     cacheBytesMax: memory.recentRecords,
     indexBytesMax: memory.indexes,
     unwrittenBytesMax: memory.unwritten
@@ -274,9 +274,9 @@ class Node {
   }
 
   async start(): Promise<void> {
-    const { nodeId, metadataDir, logDirs } = this.#config
+    const { nodeId, metadataDir } = this.#config
     const { logger, random, fileSystem } = this.#platform
-    const there = { partitions: this.#logs.found.length, logDirs: logDirs.length }
+    const there = { partitions: this.#logs.found.length, ...descriptorUses(this.#config) }
     const warning = descriptorWarning(this.#descriptors, there)
     if (warning !== undefined) logger.warn({}, warning)
     // The folders of the logs exist already.
@@ -325,7 +325,7 @@ class Node {
   }
 
   get #descriptors(): DescriptorPlan {
-    return planDescriptors(this.#platform.openFilesLimit ?? Infinity, this.#config.logDirs.length)
+    return planDescriptors(this.#platform.openFilesLimit ?? Infinity, descriptorUses(this.#config))
   }
 
   #compose(incarnationId: string): ControllerNode {

@@ -1,3 +1,5 @@
+import type { NodeConfig } from '../config/node-config.ts'
+
 /** Divides the file descriptors of the process. */
 export interface DescriptorPlan {
   /** The limit of the process. */
@@ -8,6 +10,17 @@ export interface DescriptorPlan {
   readonly connections: number
 }
 
+/** What a node needs descriptors for, besides partitions and clients. */
+interface DescriptorUses {
+  readonly logDirs: number
+  readonly hasTier?: boolean
+}
+
+export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses => ({
+  logDirs: logDirs.length,
+  hasTier: values['remote.log.storage.system.enable']
+})
+
 /** More open files than this make nothing faster. */
 const logFilesMax = 1024
 /**
@@ -16,6 +29,8 @@ const logFilesMax = 1024
  */
 const keptAside = 100
 const keptForDir = 16
+/** Connections to the bucket, and open files of its cache. */
+const keptForTier = 64
 /** The least of them are part of what is kept aside. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
@@ -29,12 +44,9 @@ export function httpConnectionsMax(limit: number): number {
  * Partitions get half of the descriptors that are not reserved, as far as they need them, and clients get the rest. However
  * many clients connect, the logs, the quorum and the admin port continue to work.
  */
-export function planDescriptors(limit: number, logDirs: number): DescriptorPlan {
+export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
   // With very few descriptors even the reserved part has to be reduced.
-  const free = Math.max(
-    limit - kept(logDirs) - (httpConnectionsMax(limit) - httpConnections.min),
-    Math.floor(limit / 4)
-  )
+  const free = Math.max(limit - kept(uses) - (httpConnectionsMax(limit) - httpConnections.min), Math.floor(limit / 4))
   const logFiles = Math.min(logFilesMax, Math.floor(free / 2))
   return { limit, logFiles, connections: free - logFiles }
 }
@@ -42,11 +54,11 @@ export function planDescriptors(limit: number, logDirs: number): DescriptorPlan 
 /** The warning at the start when the partitions need more; undefined = there are enough. */
 export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
-  there: { readonly partitions: number; readonly logDirs: number }
+  there: DescriptorUses & { readonly partitions: number }
 ): string | undefined {
   const wanted = Math.min(logFilesMax, there.partitions)
   if (logFiles >= wanted) return undefined
-  const enough = kept(there.logDirs) + 2 * wanted
+  const enough = kept(there) + 2 * wanted
   return (
     `the limit of ${limit} open files and connections is low for ${there.partitions} partitions: ` +
     `their files have to be reopened all the time, and only ${connections} client connections are accepted. ` +
@@ -54,6 +66,6 @@ export function descriptorWarning(
   )
 }
 
-function kept(logDirs: number): number {
-  return keptAside + keptForDir * logDirs
+function kept({ logDirs, hasTier }: DescriptorUses): number {
+  return keptAside + keptForDir * logDirs + (hasTier === true ? keptForTier : 0)
 }

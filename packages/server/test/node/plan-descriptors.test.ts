@@ -9,17 +9,23 @@ describe('the file descriptors of a process', () => {
     [65_536, 2, 1024, 63_430],
     [Infinity, 1, 1024, Infinity]
   ])('%d with %d log dirs: %d for files of partitions, %d for clients', (limit, dirs, logFiles, connections) => {
-    expect(planDescriptors(limit, dirs)).toEqual({ limit, logFiles, connections })
+    expect(planDescriptors(limit, { logDirs: dirs })).toEqual({ limit, logFiles, connections })
+  })
+
+  test('a bucket takes some for its connections and its cache', () => {
+    expect(planDescriptors(1024, { logDirs: 1, hasTier: true })).toMatchObject({ logFiles: 422, connections: 422 })
   })
 
   test('are few for many partitions, and the start says how many are enough', () => {
     const there = { partitions: 500, logDirs: 1 }
-    const warning = descriptorWarning(planDescriptors(256, 1), there)
+    const warning = descriptorWarning(planDescriptors(256, { logDirs: 1 }), there)
     expect(warning).toMatch(
       /limit of 256 open files .* low for 500 partitions: .* only 70 client connections .* at least 1116,/
     )
-    expect(descriptorWarning(planDescriptors(1116, 1), there)).toBeUndefined()
-    expect(descriptorWarning(planDescriptors(256, 1), { partitions: 40, logDirs: 1 })).toBeUndefined()
-    expect(descriptorWarning(planDescriptors(100_000, 1), { partitions: 50_000, logDirs: 1 })).toBeUndefined()
+    expect(descriptorWarning(planDescriptors(1116, { logDirs: 1 }), there)).toBeUndefined()
+    expect(descriptorWarning(planDescriptors(256, { logDirs: 1 }), { partitions: 40, logDirs: 1 })).toBeUndefined()
+    expect(
+      descriptorWarning(planDescriptors(100_000, { logDirs: 1 }), { partitions: 50_000, logDirs: 1 })
+    ).toBeUndefined()
   })
 })
