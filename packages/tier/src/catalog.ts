@@ -6,7 +6,7 @@ import type { Footers } from './read/footers.ts'
 
 /** The objects of one partition, as its leader knows them. The bucket itself is the list, so the two cannot disagree for long. */
 export class Catalog {
-  readonly #bucket: Bucket
+  readonly #bucket: Pick<Bucket, 'list'>
   readonly #footers: Footers
   readonly #log: PartitionLog
   /** By key, each with the end of what it shares with the log. Undefined until the first list. */
@@ -16,7 +16,7 @@ export class Catalog {
   /** What this leader has changed since the present list began. */
   #changes: ((objects: Map<string, Omit<Link, 'fromOffset'>>) => void)[] = []
 
-  constructor(bucket: Bucket, footers: Footers, log: PartitionLog) {
+  constructor(bucket: Pick<Bucket, 'list'>, footers: Footers, log: PartitionLog) {
     this.#bucket = bucket
     this.#footers = footers
     this.#log = log

@@ -10,6 +10,8 @@ import { Footers } from './read/footers.ts'
 const UPLOADS_MAX = 4
 /** Partitions that list or delete objects at a time. */
 const CHORES_MAX = 8
+/** Pages of lists at a time. Readers ask for them too, of all their partitions at once. */
+const LISTS_MAX = 8
 
 /** What the partitions of a broker share. */
 export class TierServices {
@@ -17,6 +19,7 @@ export class TierServices {
   readonly meters: TierMeters
   readonly footers: Footers
   readonly chunks: ChunkCache
+  readonly lists: Pick<Bucket, 'list'>
   readonly uploads = new Gate(UPLOADS_MAX)
   readonly chores = new Gate(CHORES_MAX)
   readonly copyRate: RateLimit
@@ -35,6 +38,8 @@ export class TierServices {
         return ports.bucket.get(key, range)
       }
     }
+    const lists = new Gate(LISTS_MAX)
+    this.lists = { list: (prefix, after) => lists.run(() => ports.bucket.list(prefix, after)) }
     this.footers = new Footers(limited)
     this.chunks = new ChunkCache(ports, limited)
     this.#settings = settings

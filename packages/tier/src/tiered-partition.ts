@@ -1,7 +1,6 @@
 import { asError, Offset } from '@gregor/base'
 import { isTiered, localRetention, type LocalSegment, type PartitionLog } from '@gregor/log'
-import { LATE_UPLOAD_MS } from './bucket.ts'
-import { BucketError } from './bucket.ts'
+import { BucketError, LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
 import { expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
@@ -33,7 +32,7 @@ export class TieredPartition {
     this.log = log
     this.#services = services
     this.#onProblem = onProblem
-    this.#catalog = new Catalog(services.ports.bucket, services.footers, log)
+    this.#catalog = new Catalog(services.lists, services.footers, log)
     const list = (): Promise<void> => this.#list()
     this.reader = new ColdReader({
       services,

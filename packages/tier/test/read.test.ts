@@ -125,6 +125,52 @@ describe('reads', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
+  test('a chunk that is read while the cache is lowered leaves it afterwards', async () => {
+    let reading = Promise.resolve()
+    const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
+      kind === 'read' ? reading.then(work) : work()
+    )
+    const leader = await largeObject({ cacheDisk })
+    await leader.readAll()
+    reading = new Promise((resolve) => void leader.time.after(1, resolve))
+    const reads = [1, 5, 9, 13].map((offset) => leader.read(offset))
+    await leader.pass()
+    leader.manager.configure({ ...defaultBrokerConfig, 'remote.log.index.file.cache.total.size.bytes': 8 * MIB })
+    await leader.pass(1)
+    expect((await Promise.all(reads)).map(({ nextOffset }) => nextOffset)).toEqual([2, 6, 10, 14])
+    expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
+  })
+
+  test.each([1, 8 * MIB])('readers get past the ends of chunks with a cache of %i bytes', async (bytes) => {
+    const leader = await largeObject({ settings: { 'remote.log.index.file.cache.total.size.bytes': bytes } })
+    const offsets = [at(3), at(11), at(19)]
+    await Promise.all(offsets.map(async (offset) => leader.cold.prepare(offset)))
+    for (const offset of offsets) {
+      expect(leader.cold.prepare(offset)).toBeUndefined()
+      expect((await leader.read(offset)).nextOffset).toBe(offset + 1)
+    }
+  })
+
+  test('a batch that is larger than a chunk is ready only as a whole, so its read holds up no fetch', async () => {
+    const leader = await TieredLeader.start({ config: { 'segment.bytes': 11 * MIB, 'max.message.bytes': 6 * MIB } })
+    await leader.write(3, { bytes: 5 * MIB })
+    await leader.round()
+    for (const offset of [0, 1]) {
+      await leader.cold.prepare(at(offset))
+      expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan((offset + 1) * 5 * MIB)
+    }
+  })
+
+  test('a silent bucket gets few requests, and fetches that ask again share their wait', async () => {
+    const leader = await TieredLeader.start()
+    await leader.write(100)
+    await leader.round()
+    leader.before = () => new Promise(() => {})
+    const waits = Array.from({ length: 2 * 99 }, (_, count) => leader.cold.prepare(at(count % 99)))
+    await leader.pass()
+    expect([new Set(waits).size, leader.count('get')]).toEqual([64, 6 + 8])
+  })
+
   test.each(['write', 'read'])('they go on when the disk of the cache cannot %s', async (failing) => {
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === failing ? Promise.reject(new Error('EIO')) : work()

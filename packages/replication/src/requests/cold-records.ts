@@ -7,7 +7,7 @@ export interface ColdRecords {
   readonly waitMs: number
   /**
    * Undefined = `read` would not wait for the tier. Otherwise it begins to fetch what is missing, and resolves when that is there.
-   * While the tier fails or a limit is reached it resolves later, or never. It does not reject.
+   * While the tier fails or a limit is reached it resolves later, or never. It does not reject. Callers share the promise.
    */
   prepare(from: Offset): Promise<void> | undefined
   /** As `PartitionLog.read`, but only from one object. Rejects when the records are missing or damaged. */

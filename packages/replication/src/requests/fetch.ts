@@ -17,6 +17,7 @@ export class Fetcher {
   readonly timeouts: Timeouts
   readonly #ready = new Set<DelayedFetch>()
   readonly #answerReady: DeferredTask
+  readonly #waitingForTier = new WeakMap<Promise<void>, Set<DelayedFetch>>()
 
   constructor(options: { context: ReplicationContext; partitions: HostedPartitions; timeouts: Timeouts }) {
     this.context = options.context
@@ -39,6 +40,16 @@ export class Fetcher {
   answerSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
     this.#answerReady.ask()
+  }
+
+  /** The fetches that are answered when these records have come. A promise would keep each one, with its answer, until then. */
+  waitingFor(coming: Promise<void>): Set<DelayedFetch> {
+    const known = this.#waitingForTier.get(coming)
+    if (known !== undefined) return known
+    const fetches = new Set<DelayedFetch>()
+    this.#waitingForTier.set(coming, fetches)
+    void coming.then(() => fetches.forEach((fetch) => this.answerSoon(fetch)))
+    return fetches
   }
 }
 
@@ -68,6 +79,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
   #available = 0
   /** How long it waits at least, if it waits for the tier. */
   #coldWaitMs: number | undefined
+  /** What it waits for from the tier. */
+  #coming: Promise<void>[] | undefined
   #cancelTimeout: (() => void) | undefined
   readonly #outcomes: FetchOutcome[] = []
   #bytesLeft: number
@@ -86,6 +99,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     if (!this.#mustWait()) return this.#read()
     this.#cancelTimeout = this.#fetcher.timeouts.add(this, Math.max(this.#request.maxWaitMs, this.#coldWaitMs ?? 0))
     for (const partition of this.#watched.keys()) partition.watch(this)
+    this.#coming?.forEach((coming) => this.#fetcher.waitingFor(coming).add(this))
   }
 
   /** Whether there is too little to read, and no error to report. */
@@ -113,7 +127,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const coming = cold?.prepare(fetchOffset)
     if (coming === undefined) return false
     if (this.#request.waitsForTier !== false) this.#coldWaitMs = cold!.waitMs
-    void coming.then(() => this.#fetcher.answerSoon(this))
+    this.#coming ??= []
+    this.#coming.push(coming)
     return true
   }
 
@@ -123,6 +138,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#cancelTimeout()
     this.#cancelTimeout = undefined
     for (const partition of this.#watched.keys()) partition.fetches.delete(this)
+    this.#coming?.forEach((coming) => this.#fetcher.waitingFor(coming).delete(this))
   }
 
   /** Looks only at the partition that moved. */

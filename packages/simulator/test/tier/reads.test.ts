@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import type { Stage } from '../support/stage.ts'
 import {
   consume,
@@ -72,6 +72,17 @@ describe('a fetch', () => {
     }
     stage.cluster.bucket.trouble.clear()
     expect((await consume(stage, 5)).flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
+  })
+
+  test('is not kept in memory by a silent bucket once it is answered', async () => {
+    const stage = await twoTiers(await startTiered())
+    await stage.createTopic('local')
+    await fill(stage, 'local', [0])
+    const silence = new Promise<void>(() => {})
+    const waiters = jest.spyOn(silence, 'then')
+    jest.spyOn(stage.node().tier!.coldRecordsOf(stage.log('t'))!, 'prepare').mockReturnValue(silence)
+    for (const local of [0, 1, 0, 1]) await fetch(stage, { t: 0, local })
+    expect(waiters).toHaveBeenCalledTimes(1)
   })
 
   test('remote.fetch.max.wait.ms: waits so long for the bucket, even if it asks for less', async () => {

@@ -8,6 +8,8 @@ import { SpareBuffers } from './spare-buffers.ts'
 
 /** One request fetches so much. Smaller ones would cost more than the storage does (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
+/** A batch may lie in two chunks. With less room each fetch would cost a request. */
+const BYTES_MIN = 2 * CHUNK_BYTES
 /** Requests at a time. Each holds its chunk in memory until the file has it. */
 const FETCHES_MAX = 8
 /** Chunks that are fetched only because a reader may soon need them leave room for those that one needs now. */
@@ -58,7 +60,7 @@ export class ChunkCache {
 
   /** Whoever lowers it wants the room now, even if nothing is read. */
   set bytesMax(bytes: number) {
-    this.#bytesMax = bytes
+    this.#bytesMax = Math.max(BYTES_MIN, bytes)
     this.#makeRoom()
   }
 
@@ -107,6 +109,7 @@ export class ChunkCache {
     chunk.readers++
     const isRead = await this.#readFile(chunk, target, position).catch(() => false)
     chunk.readers--
+    this.#makeRoom()
     if (isRead) return
     // The file is only a copy.
     this.#drop(nameOf(object, number), chunk)

@@ -1,13 +1,14 @@
 import { asError, Offset, type TimestampMs } from '@gregor/base'
 import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type TimestampedOffset } from '@gregor/log'
 import type { ColdRecords } from '@gregor/replication'
-import { BucketError } from '../bucket.ts'
+import { BucketError, type ObjectRange } from '../bucket.ts'
 import type { Catalog } from '../catalog.ts'
 import type { Link } from '../core/chain.ts'
+import type { Footer } from '../core/footer.ts'
 import type { TierServices } from '../services.ts'
 import { CHUNK_BYTES } from './chunk-cache.ts'
 import { findMaxTimestamp, findTimestamp } from './find-time.ts'
-import { type OpenObject, positionBefore, readObject, SEEK_BYTES } from './object-reader.ts'
+import { type OpenObject, positionAfter, positionBefore, readObject, SEEK_BYTES } from './object-reader.ts'
 
 export interface ColdReaderOptions {
   readonly services: TierServices
@@ -27,7 +28,9 @@ const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
 const FAILURE_PAUSE_MS = 1000
 /** A list is not repeated sooner because of records that it lacks. */
 const RELIST_MS = 10_000
-/** Readers of a partition whose next offsets are remembered. */
+/** So long a fetch may read what was loaded for it, even if others have pushed it out. Otherwise a crowded cache would serve nobody. */
+const LOADED_MS = 5000
+/** Readers of a partition whose offsets are remembered, or loaded at a time. */
 const READERS_MAX = 64
 
 /** Reads the records of a partition that only the tier has. */
@@ -35,6 +38,10 @@ export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
   /** Where the last reads have ended. */
   readonly #nextOffsets = new Set<number>()
+  /** By offset. Fetches ask many times a second, and a silent bucket takes minutes to fail. */
+  readonly #loading = new Map<number, Promise<void>>()
+  /** When the offsets were loaded that nobody has read since. */
+  readonly #loadedMs = new Map<number, number>()
   #pause: Promise<void> | undefined
   #listedMs = -Infinity
 
@@ -48,11 +55,19 @@ export class ColdReader implements ColdRecords {
 
   prepare(from: Offset): Promise<void> | undefined {
     if (this.#isReady(from)) return undefined
-    return this.#pause ?? this.#load(from).catch((error: unknown) => this.#failed(asError(error)))
+    const underWay = this.#pause ?? this.#loading.get(from)
+    if (underWay !== undefined) return underWay
+    if (this.#loading.size >= READERS_MAX) return this.#loading.values().next().value
+    const loading = this.#load(from)
+      .catch((error: unknown) => this.#failed(asError(error)))
+      .finally(() => this.#loading.delete(from))
+    this.#loading.set(from, loading)
+    return loading
   }
 
   async read(from: Offset, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { log, services, onProblem } = this.#options
+    this.#loadedMs.delete(from)
     try {
       const read = await this.#read(from, options)
       services.meters.of(log.identity.topic).fetchBytes.inc(read.records.length)
@@ -79,12 +94,13 @@ export class ColdReader implements ColdRecords {
   #isReady(from: number): boolean {
     const { catalog, services } = this.#options
     const [link] = catalog.linksFrom(from, 1)
-    if (link === undefined) return catalog.isListed && services.ports.clock.monotonicMs() - this.#listedMs < RELIST_MS
+    const nowMs = services.ports.clock.monotonicMs()
+    if (link === undefined) return catalog.isListed && nowMs - this.#listedMs < RELIST_MS
+    if (nowMs - (this.#loadedMs.get(from) ?? -Infinity) < LOADED_MS) return true
     const footer = services.footers.get(link.object)
     if (footer === undefined) return false
-    const position = positionBefore(footer, from)
-    const wanted = Math.min(SEEK_BYTES + READY_BYTES, link.object.recordBytes - position)
-    return services.chunks.bytesFrom(link.object, position, wanted) === wanted
+    const { position, length } = readyRange(link, footer, from)
+    return services.chunks.bytesFrom(link.object, position, length) === length
   }
 
   async #load(from: number): Promise<void> {
@@ -95,8 +111,9 @@ export class ColdReader implements ColdRecords {
     const { object } = link
     // A small object is one chunk, which need not wait for the footer.
     if (object.recordBytes <= CHUNK_BYTES) services.chunks.loadAhead(object, 0, CHUNK_BYTES)
-    const position = positionBefore(await services.footers.load(object), from)
-    await services.chunks.load(object, position, SEEK_BYTES + READY_BYTES)
+    const { position, length } = readyRange(link, await services.footers.load(object), from)
+    await services.chunks.load(object, position, length)
+    forgetOldest(this.#loadedMs.set(from, services.ports.clock.monotonicMs()))
   }
 
   async #list(): Promise<void> {
@@ -140,7 +157,7 @@ export class ColdReader implements ColdRecords {
       return next < log.localStartOffset ? this.#read(next, options) : log.read(next, options)
     }
     if (this.#nextOffsets.delete(from)) this.#readAhead(links, position + read.records.length)
-    this.#remember(read.nextOffset)
+    forgetOldest(this.#nextOffsets.add(read.nextOffset))
     if (options.withAborted !== true) return read
     return {
       ...read,
@@ -148,11 +165,6 @@ export class ColdReader implements ColdRecords {
         ({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < read.nextOffset
       )
     }
-  }
-
-  #remember(nextOffset: number): void {
-    this.#nextOffsets.add(nextOffset)
-    if (this.#nextOffsets.size > READERS_MAX) this.#nextOffsets.delete(this.#nextOffsets.values().next().value!)
   }
 
   #readAhead(links: readonly Link[], position: number): void {
@@ -195,6 +207,17 @@ export class ColdReader implements ColdRecords {
         .finally(() => timer.cancel())
     })
   }
+}
+
+/** What must be in the cache before an offset is read. That is all of its batch, however large. */
+function readyRange({ object: { recordBytes } }: Link, footer: Footer, offset: number): ObjectRange {
+  const position = positionBefore(footer, offset)
+  const end = Math.max(position + SEEK_BYTES + READY_BYTES, positionAfter(footer, offset) ?? recordBytes)
+  return { position, length: Math.min(end, recordBytes) - position }
+}
+
+function forgetOldest(offsets: Set<number> | Map<number, unknown>): void {
+  if (offsets.size > READERS_MAX) offsets.delete(offsets.keys().next().value!)
 }
 
 /** What an operator is told of records that neither tier has. */

@@ -1,9 +1,12 @@
+import { Gate } from '@gregor/base'
 import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
 /** Of footers as they are stored. That of a gibibyte of records has 0.4 MB, and takes about three times that in memory. */
 const BYTES_MAX = 16 * 1024 * 1024
+/** Requests at a time. One fetch may name thousands of partitions, and each request takes a connection. */
+const FETCHES_MAX = 8
 
 /** The footers of the objects that were read last. */
 export class Footers {
@@ -11,6 +14,7 @@ export class Footers {
   /** The one that was used last is last. */
   readonly #known = new Map<string, { readonly footer: Footer; readonly bytes: number }>()
   readonly #loading = new Map<string, Promise<Footer>>()
+  readonly #fetches = new Gate(FETCHES_MAX)
   #bytes = 0
 
   constructor(bucket: Pick<Bucket, 'get'>) {
@@ -29,7 +33,7 @@ export class Footers {
     const { key } = object
     const there = this.get(object) ?? this.#loading.get(key)
     if (there !== undefined) return there
-    const loading = this.#fetch(object).finally(() => this.#loading.delete(key))
+    const loading = this.#fetches.run(() => this.#fetch(object)).finally(() => this.#loading.delete(key))
     this.#loading.set(key, loading)
     return loading
   }

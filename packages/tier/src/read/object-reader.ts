@@ -26,14 +26,21 @@ export interface ObjectRead {
 export const SEEK_BYTES = INDEX_INTERVAL_BYTES + BATCH_HEADER_BYTES
 
 /** A position at or before the batch with an offset. */
-export function positionBefore({ index }: Footer, offset: number): number {
+export const positionBefore = (footer: Footer, offset: number): number =>
+  footer.index[entryAfter(footer, offset) - 1]?.position ?? 0
+
+/** A position at or after the end of the batch with an offset; undefined = the end of the object. */
+export const positionAfter = (footer: Footer, offset: number): number | undefined =>
+  footer.index[entryAfter(footer, offset)]?.position
+
+function entryAfter({ index }: Footer, offset: number): number {
   let low = 0
   for (let high = index.length; low < high;) {
     const middle = (low + high) >>> 1
     if (index[middle]!.baseOffset <= offset) low = middle + 1
     else high = middle
   }
-  return index[low - 1]?.position ?? 0
+  return low
 }
 
 /** Whole batches from the one that holds an offset, or else follows it. `nextOffset` is `upTo` when the object has no more. */

@@ -100,7 +100,7 @@ export const tierKeys = configKeys({
     defaultValue: 1_073_741_824,
     min: 1,
     dynamic: true,
-    doc: 'The size of the cache on disk for records that are read from the bucket. Each reader needs 8 MiB of it at least.'
+    doc: 'The size of the cache on disk for records that are read from the bucket. Give it 32 MiB for each partition that is read at a time. Less than 8 MiB counts as 8 MiB.'
   }),
   'log.local.retention.ms': defaultOf('local.retention.ms', -2, -2),
   'log.local.retention.bytes': defaultOf('local.retention.bytes', -2, -2),
