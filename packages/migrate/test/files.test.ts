@@ -1,5 +1,6 @@
 import {
   appendFile,
+  chmod,
   link,
   mkdir,
   mkdtemp,
@@ -161,6 +162,18 @@ describe('folders', () => {
     })
   })
 
+  test('of a disk that is added later are the ones that the file names', async () => {
+    await withLog()
+    await host.migrate()
+    const logDirs = [host.path('data'), host.path('disk')]
+    const inUse = () =>
+      settingsAfterMigration({ logDirs, metadataDir: logDirs[0]!, cordonedDirs: [], hasVoters: true }).get('log.dirs')
+    await mkdir(host.path('disk', 'lost+found'), { recursive: true })
+    expect(inUse()).toBe(`${host.path('data-gregor')},${host.path('disk')}`)
+    await writeFile(host.path('disk', 'meta.properties'), 'node.id=1\ngregor.quorum.member=false\n')
+    expect(inUse()).toBe(`${host.path('data-gregor')},${host.path('disk')}`)
+  })
+
   const onLinux = process.platform === 'linux' ? test : test.skip
   onLinux('on another file system get copies', async () => {
     await withLog()
@@ -172,6 +185,20 @@ describe('folders', () => {
     } finally {
       await rm(elsewhere, { recursive: true })
     }
+  })
+
+  onLinux("are closed to the users to whom Kafka's are", async () => {
+    await withLog()
+    await chmod(host.path('data'), 0o750)
+    await host.migrate()
+    expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
+  })
+
+  test('come with a note if Gregor would start on them, but have no room for records', async () => {
+    await withLog()
+    expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
+    jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
+    expect((await host.migrate()).notes).toContain('less than log.dir.reserved.bytes (256.0 MiB)')
   })
 
   test('are not built by a dry run', async () => {

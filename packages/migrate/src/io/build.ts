@@ -1,5 +1,5 @@
 import { constants, existsSync } from 'node:fs'
-import { copyFile, link, mkdir, readdir, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises'
+import { chmod, copyFile, link, mkdir, readdir, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { asError, Offset, type Random, randomUuid } from '@gregor/base'
 import {
@@ -43,8 +43,11 @@ export async function buildFolders(build: Build): Promise<void> {
   const created = targets.filter((target) => !existsSync(target))
   const locks: FolderLock[] = []
   try {
-    for (const target of targets) {
+    for (const { path } of build.dirs) {
+      const target = gregorFolderOf(path)
       await nodeFileSystem.makeFolder(target)
+      // Kafka's files are readable by all. Only the rights of their log dir keep other users from the records.
+      if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeFolderLocks.acquire(target))
     }
     await build.check()

@@ -12,7 +12,7 @@ import { type Outcome, type Plan, planOf } from '../summary.ts'
 import { buildFolders } from './build.ts'
 import { kafkaLogEnd } from './markers.ts'
 import { checkStopped, type FoundNode, readNode } from './read-node.ts'
-import { canLinkFrom, checkDisks, findEarlierTry } from './targets.ts'
+import { canLinkFrom, checkRoom, findEarlierTry, noteSurprises } from './targets.ts'
 
 export interface MigrateOptions {
   readonly isDryRun: boolean
@@ -47,7 +47,8 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   const linkable = []
   for (const dir of found.dirs) linkable.push({ ...dir, canLink: await canLinkFrom(dir.path, { isDryRun }) })
   const dirs = planFiles(image, linkable)
-  await checkDisks(dirs, findings)
+  await checkRoom(node, dirs, findings)
+  await noteSurprises(dirs, findings)
   findings.refuseIfAny()
   onPlan(planOf({ node, clusterId, image, dirs, notes: findings.notes }))
   if (isDryRun) return 'checked'

@@ -13,7 +13,7 @@ import {
   type Origin,
   RECORDS_FILE
 } from '../marker.ts'
-import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
+import { hasRun, isAddedLater, kafkaLogEnd, readMarker } from './markers.ts'
 import { readBytes } from './scan-file.ts'
 
 interface Folders {
@@ -32,7 +32,7 @@ export function settingsAfterMigration(
   // Then also a log dir whose folder is lost: Gregor must never write into that of Kafka.
   const areAll = isBeside(metadataDir)
   const moved = (folder: string): string =>
-    isBeside(folder) || (areAll && !isBuilt(folder)) ? gregorFolderOf(folder) : folder
+    isBeside(folder) || (areAll && !isBuilt(folder) && !isAddedLater(folder)) ? gregorFolderOf(folder) : folder
   const settings = new Map<string, string>()
   if (logDirs.some((dir) => moved(dir) !== dir)) {
     settings.set('log.dirs', logDirs.map(moved).join())

@@ -74,8 +74,9 @@ export async function canLinkFrom(kafkaFolder: string, { isDryRun }: { readonly 
 const blockBytes = 4096
 const startBytes = 16 * 1024 * 1024
 
-/** Checks the room on each file system, and says what will be slow or surprising. */
-export async function checkDisks(plans: readonly DirPlan[], findings: Findings): Promise<void> {
+/** Checks the room on each file system. */
+export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], findings: Findings): Promise<void> {
+  const reserved = node.values['log.dir.reserved.bytes']
   const placed = await Promise.all(
     plans.map(async (plan) => ({ plan, device: (await stat(nearestFolder(plan.path))).dev }))
   )
@@ -83,12 +84,24 @@ export async function checkDisks(plans: readonly DirPlan[], findings: Findings):
     const needed = together.reduce((sum, { plan }) => sum + bytesNeeded(plan), startBytes)
     const folders = together.map(({ plan }) => plan.path)
     const free = await nodeFileSystem.freeBytes(nearestFolder(folders[0]!))
-    if (free >= needed) continue
-    findings.obstacle(
-      `There is no room for ${folders.map(gregorFolderOf).join(', ')}: ${sizeText(needed)} of free space are needed, but the disk has ${sizeText(free)}. ` +
-        'Make room, or let that name be a symbolic link to an empty folder on another disk'
-    )
+    const names = folders.map(gregorFolderOf).join(', ')
+    const takesRecords = node.roles.broker && folders.some((folder) => node.logDirs.includes(folder))
+    if (free < needed) {
+      findings.obstacle(
+        `There is no room for ${names}: ${sizeText(needed)} of free space are needed, but the disk has ${sizeText(free)}. ` +
+          'Make room, or let that name be a symbolic link to an empty folder on another disk'
+      )
+    } else if (takesRecords && free - needed < reserved) {
+      findings.note(
+        `The disk of ${names} will have ${sizeText(free - needed)} free. With less than log.dir.reserved.bytes (${sizeText(reserved)}), ` +
+          'Gregor refuses new records. Make room before it starts'
+      )
+    }
   }
+}
+
+/** Says what will be slow or surprising. */
+export async function noteSurprises(plans: readonly DirPlan[], findings: Findings): Promise<void> {
   for (const { path, canLink, logs } of plans) {
     if (!canLink && logs.length > 0) {
       findings.note(
