@@ -100,14 +100,19 @@ async function allInSync(): Promise<void> {
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
-  const ports = await freePorts(9)
+  const ports = await freePorts(12)
   const address = (id: number, kind: number): string => `127.0.0.1:${ports[3 * kind + id - 1]}`
   bootstrap = ids.map((id) => address(id, 0)).join()
   settingsOf = (id, home = homeOf(id)) => ({
     'process.roles': 'broker,controller',
     'node.id': String(id),
     'controller.quorum.voters': ids.map((voter) => `${voter}@${address(voter, 1)}`).join(),
-    listeners: `PLAINTEXT://${address(id, 0)},CONTROLLER://${address(id, 1)}`,
+    listeners: `PLAINTEXT://${address(id, 0)},CONTROLLER://${address(id, 1)},LOGIN://${address(id, 3)}`,
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_PLAINTEXT',
+    'listener.name.login.sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+    'listener.name.login.scram-sha-512.sasl.jaas.config':
+      'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+    'delegation.token.secret.key': 'token-secret',
     'controller.listener.names': 'CONTROLLER',
     'admin.port': String(ports[5 + id]),
     'log.dirs': `${join(home, 'a')},${join(home, 'b')}`,
@@ -124,6 +129,8 @@ beforeAll(async () => {
     'log.cleaner.dedupe.buffer.size': '2000000',
     'log.initial.task.delay.ms': '0',
     'broker.heartbeat.interval.ms': '300',
+    // Kafka ends if it cannot register in time, and three JVMs start slowly on a busy machine.
+    'initial.broker.registration.timeout.ms': String(patienceMs),
     // The imported metadata is a snapshot and the log behind it.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
     // The last node has no quorum that could let it go.
@@ -136,7 +143,7 @@ beforeAll(async () => {
   }
   for (const id of ids) start('kafka', id)
   await compileJava()
-  programs.push((clients = startJava('Moving', [bootstrap])))
+  programs.push((clients = startJava('Moving', [bootstrap, address(1, 3)])))
   await allInSync()
 }, 2 * patienceMs)
 
@@ -159,6 +166,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     members = await java('consume')
     expect(members.map((line) => line.split(' ')[2])).toEqual(['1500', '1500'])
     expect(await java('work 1500')).toEqual(['gzip', 'lz4', 'none', 'snappy', 'zstd'])
+    await java('token')
   })
 
   step('a Kafka that runs is refused, and so is a copy of its folders', async () => {
@@ -184,12 +192,13 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(values(inKafka, 'read_committed payments 0')).toEqual(['committed-0', 'committed-3'])
     expect(values(inKafka, 'read_uncommitted trimmed 0')).toHaveLength(6)
     expect(inKafka).toContainEqual(expect.stringMatching(/^transaction payer \d+ Ongoing/))
+    expect(inKafka).toContain('login with a token: alice may [READ, DESCRIBE]')
     await stop(2)
     await stop(1)
     checksums = await Promise.all(kafkaDirs().map(folderChecksums))
   })
 
-  step('after gregor migrate, Gregor has each record, id, config, offset and user', async () => {
+  step('after gregor migrate, Gregor has each record, id, config, offset, user and token', async () => {
     for (const id of ids) {
       const { stdout, stderr } = await migrate(fileOf(id))
       expect(stderr).toBe('')
@@ -206,7 +215,10 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(await Promise.all([librdkafka('second'), withKafkajs('second')])).toEqual([{ second: 150 }, ['second']])
     expect(await java('work 60')).toEqual(['in-gregor', 'without-3'])
     await java('commit')
-    const isComplete = (lines: string[]) => (values(lines, 'read_committed payments').length === 15 ? lines : undefined)
+    const isComplete = (lines: string[]) =>
+      values(lines, 'read_committed payments').length === 15 && lines.includes('offset copier orders-0 4 open')
+        ? lines
+        : undefined
     const lines = await until('the markers are written', async () => isComplete(await java('dump')), patienceMs)
     expect(values(lines, 'read_committed payments 0')).toEqual([
       'committed-0',
@@ -215,7 +227,6 @@ describe('from Apache Kafka to Gregor and back', () => {
       'open-3',
       'later-0'
     ])
-    expect(lines).toContain('offset copier orders-0 4 open')
     await java('leave')
     const complaints = [...nodes.values()]
       .flatMap(({ lines }) => lines)

@@ -11,15 +11,18 @@ import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.*;
 import org.apache.kafka.common.resource.*;
+import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * Clients that keep running while the cluster at BOOTSTRAP changes from Apache Kafka to Gregor. Each line of the input is a command.
- * Its output ends with "done".
+ * Clients that keep running while the cluster at BOOTSTRAP changes from Apache Kafka to Gregor. LOGIN is a listener with SCRAM.
+ * Each line of the input is a command. Its output ends with "done".
  */
 public class Moving {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static String bootstrap;
+    private static String login;
+    private static DelegationToken token;
     private static Admin admin;
     private static KafkaProducer<String, String> idempotent;
     private static KafkaProducer<String, String> transactional;
@@ -27,6 +30,7 @@ public class Moving {
 
     public static void main(String[] args) throws Exception {
         bootstrap = args[0];
+        login = args[1];
         admin = Admin.create(settings());
         var input = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = input.readLine()) != null; System.out.println("done")) {
@@ -36,6 +40,7 @@ public class Moving {
                 case "produce" -> produce(idempotent, "orders", words[1], 30);
                 case "consume" -> consume();
                 case "work" -> work(Integer.parseInt(words[1]));
+                case "token" -> createToken();
                 case "commit" -> commit();
                 case "leave" -> leave();
                 case "dump" -> dump();
@@ -84,6 +89,10 @@ public class Moving {
             topic("gone", 1, Map.of("retention.ms", "123456789")),
             topic("table", 1, Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0")))).all().get();
         admin.deleteTopics(List.of("gone")).all().get();
+        // A leader that is not ready refuses a producer's first batch, but may take the second. The first is then out of order for good.
+        var written = new ArrayList<TopicPartition>();
+        for (String name : List.of("orders", "payments", "trimmed")) for (int index = 0; index < 3; index++) written.add(new TopicPartition(name, index));
+        read(written, "read_uncommitted");
         idempotent = producer();
         for (String codec : CODECS) {
             try (var producer = producer("compression.type", codec)) {
@@ -140,6 +149,27 @@ public class Moving {
 
     private static List<AlterConfigOp> set(String key, String value) {
         return List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+    }
+
+    private static Admin loggedIn(String credentials) {
+        return Admin.create(settings("bootstrap.servers", login, "security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "SCRAM-SHA-512",
+            "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required " + credentials + ";"));
+    }
+
+    private static void createToken() throws Exception {
+        try (var alice = loggedIn("username=alice password=secret")) {
+            token = alice.createDelegationToken().delegationToken().get();
+        }
+    }
+
+    /** What a password and a token are good for. */
+    private static List<String> logins() throws Exception {
+        try (var alice = loggedIn("username=alice password=secret");
+             var bearer = loggedIn(String.format("username=\"%s\" password=\"%s\" tokenauth=true", token.tokenInfo().tokenId(), token.hmacAsBase64String()))) {
+            var tokens = alice.describeDelegationToken().delegationTokens().get().stream().map(found -> found.tokenInfo() + found.hmacAsBase64String()).toList();
+            var orders = bearer.describeTopics(List.of("orders"), new DescribeTopicsOptions().includeAuthorizedOperations(true)).allTopicNames().get().get("orders");
+            return List.of("login with a password: " + tokens, "login with a token: alice may " + new TreeSet<>(orders.authorizedOperations()));
+        }
     }
 
     /** Each member reads to the end and commits. Says "GROUP MEMBER RECORDS". */
@@ -229,6 +259,7 @@ public class Moving {
         for (var acl : admin.describeAcls(AclBindingFilter.ANY).values().get()) lines.add("acl " + acl);
         lines.add("users " + admin.describeUserScramCredentials().all().get());
         lines.add("quotas " + admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
+        lines.addAll(logins());
         lines.forEach(System.out::println);
     }
 }
