@@ -1,16 +1,11 @@
 import { isTemporary } from '@gregor/cli/client/checked'
 import { CommandError } from '@gregor/cli/faults'
 import type { Session } from '@gregor/cli/session'
-import type { HttpNode } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 
 /** How long a request waits for a leader or a coordinator before it fails with 503. */
 export const patienceMs = 15_000
 export const retryPauseMs = 100
-
-/** Lets the broker do its other work first. */
-export const nextTurn = ({ scheduler }: Pick<HttpNode, 'scheduler'>): Promise<void> =>
-  new Promise((resolve) => scheduler.defer(resolve))
 
 /** Repeats Kafka requests while a leader or a coordinator changes. */
 export async function retrying<Value>(

@@ -1,4 +1,4 @@
-import type { Clock, Scheduler } from '@gregor/base'
+import { type Clock, nextTurn, type Scheduler } from '@gregor/base'
 import type { FetchRoom } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
 import type { Delivered } from './core/deliver.ts'
@@ -173,7 +173,7 @@ export class ShareFetch implements Waiter {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
     if (this.#isGone || this.#hasClosed() || (this.#hasMore() && this.#hasMinBytes())) {
-      return new Promise((resolve) => scheduler.defer(resolve))
+      return nextTurn({ scheduler })
     }
     return new Promise((resolve) => {
       const end = (): void => {

@@ -1,4 +1,4 @@
-import type { Scheduler } from '@gregor/base'
+import { nextTurn, type Scheduler } from '@gregor/base'
 
 /** Items that are processed in one turn of the event loop. */
 const CHUNK_ITEMS = 50
@@ -12,7 +12,7 @@ export async function mapInChunks<Item, Answer>(
   const answers: Answer[] = []
   for (const item of items) {
     if (answers.length > 0 && answers.length % CHUNK_ITEMS === 0) {
-      await new Promise<void>((resolve) => scheduler.defer(resolve))
+      await nextTurn({ scheduler })
     }
     answers.push(answer(item))
   }

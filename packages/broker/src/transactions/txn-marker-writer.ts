@@ -1,4 +1,4 @@
-import { type Clock, type PartitionIndex, ProducerEpoch, ProducerId, type Scheduler } from '@gregor/base'
+import { type Clock, nextTurn, type PartitionIndex, ProducerEpoch, ProducerId, type Scheduler } from '@gregor/base'
 import { internalTopics } from '@gregor/metadata'
 import { buildEndTransactionBatch, ControlRecordType, ErrorCode } from '@gregor/protocol'
 import type {
@@ -58,7 +58,7 @@ export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
   return async ({ markers }) => {
     const written: Promise<WritableTxnMarkerResult[]>[] = []
     for (let start = 0; start < markers.length; start += MARKERS_PER_TURN) {
-      if (start > 0) await new Promise<void>((resolve) => ports.scheduler.defer(resolve))
+      if (start > 0) await nextTurn(ports)
       written.push(write(ports, markers.slice(start, start + MARKERS_PER_TURN)))
     }
     return { markers: (await Promise.all(written)).flat() }

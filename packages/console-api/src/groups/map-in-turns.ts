@@ -1,3 +1,4 @@
+import { nextTurn } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 
 const turnMs = 4
@@ -12,7 +13,7 @@ export async function mapInTurns<Item, Result>(
   let endMs = -Infinity
   for (const item of items) {
     if (clock.monotonicMs() >= endMs) {
-      await new Promise<void>((resolve) => scheduler.defer(resolve))
+      await nextTurn({ scheduler })
       endMs = clock.monotonicMs() + turnMs
     }
     results.push(work(item, results.length))

@@ -1,4 +1,4 @@
-import type { BrokerId, Clock, Logger, Scheduler, Timer } from '@gregor/base'
+import { type BrokerId, type Clock, type Logger, nextTurn, type Scheduler, type Timer } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import {
   type BalanceCluster,
@@ -313,7 +313,7 @@ export class Balancer {
       const step = work.next()
       if (step.done === true) return step.value
       if (clock.monotonicMs() - startMs < turnMs) continue
-      await new Promise<void>((resolve) => scheduler.defer(resolve))
+      await nextTurn({ scheduler })
       startMs = clock.monotonicMs()
     }
   }

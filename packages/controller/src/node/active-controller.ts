@@ -1,8 +1,9 @@
 import {
-  invariant,
   type BrokerId,
   type Clock,
   type Histogram,
+  invariant,
+  nextTurn,
   type Random,
   type Scheduler,
   type Timer,
@@ -85,7 +86,7 @@ export class ActiveController {
       }
       next = rest
       // A slice without records has nothing to wait for: let other requests run nevertheless.
-      await new Promise<void>((resolve) => scheduler.defer(resolve))
+      await nextTurn({ scheduler })
     }
     return notController()
   }

@@ -13,10 +13,6 @@ export interface Time {
 const patienceMs = 15_000
 const againMs = 100
 
-/** Lets producers and heartbeats have their turn. */
-export const nextTurn = ({ scheduler }: Pick<Time, 'scheduler'>): Promise<void> =>
-  new Promise((resolve) => scheduler.defer(resolve))
-
 /** Repeats `attempt` while the leader is unavailable, so that clients need not notice a failover. */
 export async function patiently<Value>(time: Time, attempt: () => Promise<Value>): Promise<Value> {
   const deadlineMs = time.clock.monotonicMs() + patienceMs

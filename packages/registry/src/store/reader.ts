@@ -1,7 +1,7 @@
-import { asError, Gate, type Logger } from '@gregor/base'
+import { asError, Gate, type Logger, nextTurn } from '@gregor/base'
 import { pause } from '@gregor/http'
 import { RegistryState } from '../core/state.ts'
-import { nextTurn, type Time } from './patience.ts'
+import type { Time } from './patience.ts'
 import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
 
 export interface ReaderPorts extends Time {

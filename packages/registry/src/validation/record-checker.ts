@@ -1,4 +1,4 @@
-import { Gate, type Result, type Scheduler } from '@gregor/base'
+import { Gate, nextTurn, type Result, type Scheduler } from '@gregor/base'
 import {
   attributesOf,
   CompressionCodec,
@@ -10,7 +10,6 @@ import {
   validateProduceBatch
 } from '@gregor/protocol'
 import type { Registry } from '../registry.ts'
-import { nextTurn } from '../store/patience.ts'
 import { claimOf, recordsIn } from './claims.ts'
 import { type FieldRule, type Judge, judgeOf } from './field-rule.ts'
 

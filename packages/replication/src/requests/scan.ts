@@ -1,4 +1,12 @@
-import { type Gate, NO_EPOCH, type Offset, type PartitionIndex, type Scheduler, type TopicId } from '@gregor/base'
+import {
+  type Gate,
+  nextTurn,
+  NO_EPOCH,
+  type Offset,
+  type PartitionIndex,
+  type Scheduler,
+  type TopicId
+} from '@gregor/base'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 
@@ -38,7 +46,7 @@ export async function scan(
     await scans.run(async () => {
       ledBy(partitions, where, led.leader)
       onRecords(read.records)
-      await new Promise<void>((resolve) => scheduler.defer(resolve))
+      await nextTurn({ scheduler })
     })
     next = read.nextOffset
   }

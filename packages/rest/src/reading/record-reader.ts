@@ -1,3 +1,4 @@
+import { nextTurn } from '@gregor/base'
 import { checked, isTemporary } from '@gregor/cli/client/checked'
 import { type FetchedPartition, type FetchPosition, fetchRecords } from '@gregor/cli/client/fetch'
 import { byLeader, leadersOf } from '@gregor/cli/client/leaders'
@@ -7,7 +8,7 @@ import { offsetsAt } from '@gregor/cli/commands/consume/start'
 import { CommandError } from '@gregor/cli/faults'
 import { type HttpRequest, onAbort, type OpenSession } from '@gregor/http'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
-import { nextTurn, retryPauseMs } from '../waiting.ts'
+import { retryPauseMs } from '../waiting.ts'
 import { Cursor } from './cursor.ts'
 import { readAhead } from './read-ahead.ts'
 

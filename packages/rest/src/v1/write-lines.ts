@@ -1,3 +1,4 @@
+import { nextTurn } from '@gregor/base'
 import { holdBack } from '@gregor/cli/commands/produce/hold-back'
 import { LongLineError } from '@gregor/cli/faults'
 import { count } from '@gregor/cli/format/table'
@@ -8,7 +9,6 @@ import { atOnce } from '../at-once.ts'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import type { Encoder } from '../schemas/encoder.ts'
-import { nextTurn } from '../waiting.ts'
 import type { OutgoingRecord, TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
 
 /** A small file is checked completely before its first record is written. */

@@ -1,7 +1,7 @@
+import { nextTurn } from '@gregor/base'
 import { type Answer, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
-import { nextTurn } from '../waiting.ts'
 import { TopicWriter } from '../writing/topic-writer.ts'
 import { documentsOf } from '../input/documents.ts'
 import { produceEach } from './produce-each.ts'
