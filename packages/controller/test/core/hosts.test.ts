@@ -1,6 +1,6 @@
 import { ConfigResourceType } from '@gregor/config'
 import { describe, expect, test } from '@jest/globals'
-import { incrementalAlterConfigs } from '../../src/core/admin/alter-configs.ts'
+import { alterConfigs, incrementalAlterConfigs } from '../../src/core/admin/alter-configs.ts'
 import { createTopics } from '../../src/core/admin/create-topics.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
@@ -34,14 +34,17 @@ describe('several brokers on a host', () => {
     }
   })
 
-  test('gregor.drain: is refused where replicas would share a host afterwards, with what would help', () => {
-    const controller = cluster('a', 'b', 'c', 'c')
-    create(controller, 't', 1, 3)
-    const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]
-    const resources = [{ resourceType: ConfigResourceType.broker, resourceName: '1', configs }]
-    const { responses } = controller.ask(incrementalAlterConfigs({ resources, validateOnly: false }))
-    expect(responses[0]!.errorMessage).toBe(
-      'Broker 1 cannot give away 1 of its replicas: t-0 (0 B) would be on fewer hosts: no other broker on host a can take it. First start a broker on another host'
-    )
-  })
+  test.each([incrementalAlterConfigs, alterConfigs])(
+    'gregor.drain: %p refuses it where replicas would share a host, with what would help',
+    (alter) => {
+      const controller = cluster('a', 'b', 'c', 'c')
+      create(controller, 't', 1, 3)
+      const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]
+      const resources = [{ resourceType: ConfigResourceType.broker, resourceName: '1', configs }]
+      const { responses } = controller.ask(alter({ resources, validateOnly: false }))
+      expect(responses[0]!.errorMessage).toBe(
+        'Broker 1 cannot give away 1 of its replicas: t-0 (0 B) would be on fewer hosts: no other broker on host a can take it. First start a broker on another host'
+      )
+    }
+  )
 })

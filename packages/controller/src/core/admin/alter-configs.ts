@@ -15,7 +15,7 @@ import type {
 import { type Operation, refusal, type Refusal, requestRecordsMax } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
-import { checkingDrains } from '../balance/drain-check.ts'
+import { type Altering, checkingDrains } from '../balance/drain-check.ts'
 import { changeOf, valueless } from './config-operations.ts'
 import { configChange, kindOf, type ConfigChange, type ConfigResource, type ResourceKind } from './config-resources.ts'
 import { repeated } from './create-topics.ts'
@@ -27,31 +27,35 @@ type Wanted = Result<ReadonlyMap<string, string>, Refusal>
 export function incrementalAlterConfigs(
   request: IncrementalAlterConfigsRequest
 ): Operation<IncrementalAlterConfigsResponseInput> {
-  return checkingDrains(request, (refused) =>
-    alterAll(request, (state, resource, kind) => {
-      const problem =
-        resource.resourceType === ConfigResourceType.broker ? refused.get(resource.resourceName) : undefined
-      return problem === undefined ? incremental(state, resource, kind) : err(problem)
-    })
-  )
+  return alterChecked(request, incremental)
 }
 
 /** AlterConfigs (33): the given configs replace all explicit ones. Older clients still send it. */
 export function alterConfigs(request: AlterConfigsRequest): Operation<AlterConfigsResponseInput> {
-  return alterAll(request, (_state, resource, kind) => replacing(resource.configs, kind))
+  return alterChecked(request, (_state, resource, kind) => replacing(resource.configs, kind))
 }
 
 interface AlterRequest<Resource> {
   readonly resources: readonly Resource[]
   readonly validateOnly: boolean
 }
-type Altered = ConfigResource & { readonly configs: readonly { readonly name: string }[] }
+type Altered = ConfigResource & { readonly configs: readonly ReplacingConfig[] }
 type WantedOf<Resource> = (state: ControllerState, resource: Resource, kind: ResourceKind) => Wanted
 
-function alterAll<Resource extends Altered>(
+function alterChecked<Resource extends Altered>(
   request: AlterRequest<Resource>,
   wantedOf: WantedOf<Resource>
-): Operation<{ readonly responses: readonly AlterConfigsResourceResponseInput[] }> {
+): Altering {
+  return checkingDrains(request, (refused) =>
+    alterAll(request, (state, resource, kind) => {
+      const problem =
+        resource.resourceType === ConfigResourceType.broker ? refused.get(resource.resourceName) : undefined
+      return problem === undefined ? wantedOf(state, resource, kind) : err(problem)
+    })
+  )
+}
+
+function alterAll<Resource extends Altered>(request: AlterRequest<Resource>, wantedOf: WantedOf<Resource>): Altering {
   const nameOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(request.resources.map(nameOf))
   const responses: AlterConfigsResourceResponseInput[] = []

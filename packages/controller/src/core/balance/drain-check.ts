@@ -2,16 +2,15 @@ import { BrokerId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { explainUnplaceable, type InSlices, type Unplaceable, unplaceable } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import type {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponseInput
-} from '@gregor/protocol/messages/incremental-alter-configs'
+import type { AlterConfigsRequest, AlterConfigsResponseInput } from '@gregor/protocol/messages/alter-configs'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { balanceCluster } from './balance-cluster.ts'
 
 /** Brokers by their names that cannot be drained, and why. */
-export type DrainRefusals = ReadonlyMap<string, Refusal>
+type DrainRefusals = ReadonlyMap<string, Refusal>
+
+export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'responses'>>>
 
 /** Steps of a check in one turn of the event loop; each takes less than a millisecond. */
 const stepsPerTurn = 5
@@ -20,10 +19,7 @@ const stepsPerTurn = 5
  * Checks first whether all replicas of brokers that are to be drained have a place elsewhere: else a drain would stop half-way. With
  * thousands of partitions that takes several turns of the event loop.
  */
-export function checkingDrains(
-  request: IncrementalAlterConfigsRequest,
-  alter: (refused: DrainRefusals) => Operation<IncrementalAlterConfigsResponseInput>
-): Operation<IncrementalAlterConfigsResponseInput> {
+export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
   const brokers = request.resources.filter(
     ({ resourceType, configs }) =>
       resourceType === ConfigResourceType.broker &&
@@ -33,7 +29,7 @@ export function checkingDrains(
   const refused = new Map<string, Refusal>()
   return (first, context) => {
     const check = checkAll(first, context, { names: brokers.map(({ resourceName }) => resourceName), refused })
-    const next: Operation<IncrementalAlterConfigsResponseInput> = (state, now) => {
+    const next: Altering = (state, now) => {
       for (let steps = 0; steps < stepsPerTurn; steps++) {
         if (check.next().done === true) return alter(refused)(state, now)
       }
