@@ -23,5 +23,7 @@ export interface Route {
   readonly isReadOnly?: true
   /** It gives its answer only once, though its method is GET: HEAD, which would lose that answer, is refused. */
   readonly consumes?: true
+  /** With this parameter in its query it joins a group, though its method is GET. */
+  readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => Answer | Promise<Answer>
 }

@@ -19,13 +19,17 @@ export const safetyHeaders: Headers = {
 export const isOfConsole = ({ path }: Route): boolean => path.startsWith('/console/')
 
 /** Refuses what a page of somebody else can make a browser send. Such a page reaches every port that its reader does. */
-export function checkBrowserRules(route: Route, headers: Headers, node: Settings): void {
+export function checkBrowserRules(
+  route: Route,
+  { url, headers }: { readonly url: string; readonly headers: Headers },
+  node: Settings
+): void {
   const host = headers['host']?.toLowerCase()
   if (host !== undefined) checkHost(host, node)
   const isReading = route.method === 'GET'
   // Links from elsewhere may lead to the console.
   if (isReading && route.access === 'guests') return
-  if (isForeign(headers, node)) {
+  if (isForeign(headers, node) || (hasEffect(route, url) && mayBeForeign(headers, node))) {
     throw new HttpError(
       403,
       'Pages of other sites may not call this broker. Behind a proxy, add its name to console.hosts.'
@@ -53,6 +57,18 @@ function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Sett
   if (origin === undefined || site === 'same-origin') return false
   const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
   return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))
+}
+
+function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
+  if (joinsBy === undefined) return consumes === true
+  return new URLSearchParams(/\?(.*)/.exec(url)?.[1]).has(joinsBy)
+}
+
+/** Without TLS a browser does not say whose page sends a GET, such as that of an image. Then only an own Referer tells. */
+function mayBeForeign(headers: Headers, node: Settings): boolean {
+  const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
+  if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false
+  return isForeign({ ...headers, origin: /^\w+:\/\/[^/]+/.exec(headers['referer'] ?? '')?.[0] ?? 'null' }, node)
 }
 
 function checkConsoleChange({ isReadOnly }: Route, headers: Headers, { config }: Settings): void {

@@ -153,7 +153,7 @@ export class HttpService {
   async #admit(incoming: Incoming, match: Match, arrival: Arrival): Promise<HttpRequest> {
     const { route } = match
     if (route.access === 'brokers') throw unknownPath(pathOf(incoming.url))
-    checkBrowserRules(route, incoming.headers, this.node)
+    checkBrowserRules(route, incoming, this.node)
     this.#checkServing(route)
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
     requirePlainBody(incoming.headers)

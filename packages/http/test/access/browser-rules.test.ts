@@ -3,6 +3,8 @@ import { route, serve } from '../support/served-node.ts'
 
 const routes = [
   route('GET /read'),
+  { ...route('GET /stream'), joinsBy: 'group' },
+  { ...route('GET /next'), consumes: true as const },
   route('POST /write'),
   route('POST /console/api/change'),
   { ...route('POST /console/api/preview'), isReadOnly: true as const }
@@ -39,6 +41,22 @@ test.each([
     expected,
     expected
   ])
+})
+
+const browser = { 'user-agent': 'Mozilla/5.0 (X11; Linux x86_64)', 'accept-language': 'en' }
+
+test.each([
+  [browser, 403],
+  [{ ...browser, referer: 'http://other.example/10.0.0.1:9644' }, 403],
+  [{ ...browser, referer: 'http://10.0.0.1:9644/page' }, 200],
+  [{ ...browser, 'sec-fetch-site': 'none' }, 200],
+  [{ 'user-agent': 'Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4' }, 200],
+  [{ 'user-agent': 'node', 'accept-language': '*' }, 200]
+])('a GET that takes records from others, with %j, gets %d', async (given, expected) => {
+  const { status } = await serve(routes)
+  const headers = { host: '10.0.0.1:9644', ...given }
+  const paths = ['/stream?limit=1&gr%6Fup=g', '/next', '/stream?limit=1']
+  expect(await Promise.all(paths.map((path) => status(path, { headers })))).toEqual([expected, expected, 200])
 })
 
 test('a change through the console needs what no form can send, however its path is spelled', async () => {

@@ -16,6 +16,7 @@ export const v1Routes: readonly Route[] = [
     path: '/v1/topics/{topic}',
     doc: 'Streams records as server-sent events or as lines of JSON.',
     right: 'Read on the topic, and on the group if there is one',
+    joinsBy: 'group',
     handle: readTopic
   },
   {
