@@ -95,6 +95,14 @@ describe('gregor migrate', () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 
+  test('ends quietly when nobody reads its output', async () => {
+    const words = [process.execPath, gregor, 'migrate', '--from', fileOf('2'), '--dry-run']
+    expect(await run('bash', ['-o', 'pipefail', '-c', '"$@" | true', '-', ...words])).toMatchObject({
+      code: 0,
+      stderr: ''
+    })
+  })
+
   test('says what will be as JSON, and what is wrong in a sentence', async () => {
     expect(JSON.parse((await migrate('2', '--dry-run', '--json')).stdout)).toMatchObject({
       outcome: 'checked',

@@ -109,6 +109,9 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
       once(process.stdout, 'close', { signal }),
       ...(stopping === undefined ? [] : [once(stopping, 'abort', { signal })])
     ])
+  } catch (error) {
+    // Whoever has closed the output (`gregor … | head`) has seen enough.
+    if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
   } finally {
     waiting.abort()
   }
