@@ -1,0 +1,85 @@
+// The balancer on whole nodes: a broker comes or is drained, with a death at each step of the move that follows.
+import { BrokerId } from '@gregor/base'
+import { expect, test } from '@jest/globals'
+import { MoveRules } from '../../src/checkers/metadata/move-rules.ts'
+import { Stage } from '../support/stage.ts'
+import { consume, fill, offsetsIn, partitionOf } from '../tier/tiered-stage.ts'
+
+const records = 20
+/** It has no replica at first, and is the only place for one. */
+const target = BrokerId(4)
+/** The balancer leaves a broker alone for a minute after its start. */
+const patienceMs = 240_000
+
+const isMoving = (stage: Stage): boolean => stage.cluster.active!.controller.image.reassignments.size > 0
+
+/** Each says whether the move of t-0 away from `source` has come so far. */
+type Steps = Readonly<Record<string, (stage: Stage, source: BrokerId) => boolean>>
+
+const moveSteps: Steps = {
+  'the move begins': isMoving,
+  'the first records are copied': (stage) => isMoving(stage) && (stage.log('t', target)?.logEndOffset ?? 0) > 0,
+  'the move ends': (stage, source) => !partitionOf(stage, 't').replicas.includes(source)
+}
+
+const drainSteps: Steps = {
+  'the drain is set': () => true,
+  'another broker leads': (stage, source) => partitionOf(stage, 't').leader !== source,
+  ...moveSteps
+}
+
+const victims: Readonly<Record<string, (stage: Stage, source: BrokerId) => number>> = {
+  source: (_, source) => source,
+  target: () => target,
+  controller: ({ cluster }) => cluster.nodes.find(({ running }) => running === cluster.active)!.id
+}
+
+const casesOf = (steps: Steps) =>
+  Object.keys(victims).flatMap((victim) => Object.keys(steps).map((step) => [victim, step] as const))
+
+/** Topics with a partition on brokers 1 to 3, and a broker that came after them. */
+async function threeAndOne(topics: readonly string[]): Promise<Stage> {
+  const stage = await Stage.start({}, 4)
+  stage.cluster.watch.watch([new MoveRules()])
+  stage.cluster.node(target).kill()
+  await stage.pass(5_000)
+  for (const topic of topics) {
+    await stage.createTopic(topic, { 'min.insync.replicas': '2' }, 3)
+    await fill(stage, topic, Array<number>(records).fill(0))
+  }
+  stage.cluster.node(target).boot()
+  await stage.until(() => stage.cluster.atEase())
+  return stage
+}
+
+/** Kills a node and starts it again. The target must get all records of t-0 all the same. */
+async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<void> {
+  const node = stage.cluster.node(victim)
+  node.kill()
+  await stage.pass(3_000)
+  node.boot()
+  const hasMoved = (): boolean => !isMoving(stage) && partitionOf(stage, 't').replicas.includes(target)
+  await stage.until(() => stage.cluster.atEase() && hasMoved(), patienceMs)
+  const { replicas, leader } = partitionOf(stage, 't')
+  expect(replicas.map((id) => stage.log('t', id).logEndOffset)).toEqual([records, records, records])
+  const answers = await consume(stage, records, { node: leader })
+  expect(answers.flatMap(offsetsIn)).toEqual(Array.from({ length: records }, (_, offset) => offset))
+}
+
+test.each(casesOf(drainSteps))('a drain ends with all records, though the %s dies when %s', async (victim, step) => {
+  const stage = await threeAndOne(['t'])
+  const source = partitionOf(stage, 't').leader
+  await stage.configure(String(source), { 'gregor.drain': 'true' })
+  await stage.until(() => drainSteps[step]!(stage, source))
+  await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
+  expect(partitionOf(stage, 't').replicas).not.toContain(source)
+})
+
+test.each(casesOf(moveSteps))('a new broker gets its share, though the %s dies when %s', async (victim, step) => {
+  const stage = await threeAndOne(['t', 'u'])
+  await stage.until(() => partitionOf(stage, 't').replicas.includes(target), patienceMs)
+  // The replica that leaves is the last of the list.
+  const source = partitionOf(stage, 't').replicas.at(-1)!
+  await stage.until(() => moveSteps[step]!(stage, source))
+  await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
+})
