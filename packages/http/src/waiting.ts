@@ -20,15 +20,3 @@ export function pause(scheduler: Scheduler, delayMs: number, until?: AbortSignal
     })
   })
 }
-
-/** The result of `work`; undefined when it takes longer. */
-export function within<Value>(
-  scheduler: Scheduler,
-  timeoutMs: number,
-  work: Promise<Value>
-): Promise<Value | undefined> {
-  return new Promise((resolve, reject) => {
-    const timer = scheduler.after(timeoutMs, () => resolve(undefined))
-    work.finally(() => timer.cancel()).then(resolve, reject)
-  })
-}

@@ -1,4 +1,4 @@
-import type { Scheduler } from '@gregor/base'
+import { type Scheduler, within } from '@gregor/base'
 
 /** Runs asynchronous work one at a time, in the order in which it was asked for. */
 export class Mutex {
@@ -63,8 +63,6 @@ export async function allEnded(works: readonly Promise<unknown>[]): Promise<void
 
 /** Resolves like `answer`, or with undefined when it fails or takes longer than `ms`. */
 export function withinMs<Value>(scheduler: Scheduler, ms: number, answer: Promise<Value>): Promise<Value | undefined> {
-  return new Promise((resolve) => {
-    const timer = scheduler.after(ms, () => resolve(undefined))
-    answer.then(resolve, () => resolve(undefined)).finally(() => timer.cancel())
-  })
+  const orNothing = answer.catch(() => undefined)
+  return within(scheduler, ms, orNothing)
 }

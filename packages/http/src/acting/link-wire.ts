@@ -1,7 +1,6 @@
-import type { Scheduler } from '@gregor/base'
+import { type Scheduler, within } from '@gregor/base'
 import type { Encode, Wire } from '@gregor/cli/client/broker-connection'
 import { CommandError } from '@gregor/cli/faults'
-import { within } from '../waiting.ts'
 import { frameOf, type Link, type LinkHandlers } from './link.ts'
 
 interface LinkWireOptions {

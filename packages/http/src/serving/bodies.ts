@@ -1,8 +1,8 @@
-import { asError, type Scheduler } from '@gregor/base'
+import { asError, type Scheduler, within } from '@gregor/base'
 import type { BrokerMemory } from '@gregor/broker'
 import { HttpError } from '../http-error.ts'
 import type { Headers } from '../message.ts'
-import { onAbort, within } from '../waiting.ts'
+import { onAbort } from '../waiting.ts'
 
 export const bodyBytesByDefault = 1024 * 1024
 const arrivalMs = 10_000

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Scheduler, Timer } from '@gregor/base'
+import { type Clock, type Logger, type Scheduler, type Timer, within } from '@gregor/base'
 import type { ProcessEnd } from '../dev/io/broker-process.ts'
 import type { AdminAnswer } from '../node/admin-answers.ts'
 import type { ProcessConfig } from './host-config.ts'
@@ -77,16 +77,8 @@ export class HostedBroker {
 
   /** What its admin server answers to a URL. */
   async ask(url: string): Promise<AdminAnswer> {
-    const answer = await new Promise<AdminAnswer | undefined>((resolve) => {
-      if (this.#process === undefined) return resolve(undefined)
-      const timer = this.#ports.scheduler.after(url.startsWith('/balance') ? PLAN_MS : ANSWER_MS, () =>
-        resolve(undefined)
-      )
-      void this.#process.ask(url).then((answered) => {
-        timer.cancel()
-        resolve(answered)
-      })
-    })
+    const timeoutMs = url.startsWith('/balance') ? PLAN_MS : ANSWER_MS
+    const answer = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
     return answer ?? { status: 503, text: 'its process does not answer: look at its log\n' }
   }
 

@@ -1,0 +1,13 @@
+import type { Scheduler } from './ports.ts'
+
+/** The result of `work`; undefined when it takes longer. */
+export function within<Value>(
+  scheduler: Scheduler,
+  timeoutMs: number,
+  work: Promise<Value>
+): Promise<Value | undefined> {
+  return new Promise((resolve, reject) => {
+    const timer = scheduler.after(timeoutMs, () => resolve(undefined))
+    work.finally(() => timer.cancel()).then(resolve, reject)
+  })
+}
