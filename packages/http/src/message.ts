@@ -11,3 +11,5 @@ export function contentTypeOf(headers: Headers): string {
 export function pathOf(url: string): string {
   return url.split('?', 1)[0]!
 }
+
+export const queryOf = (url: string): URLSearchParams => new URLSearchParams(url.slice(pathOf(url).length))

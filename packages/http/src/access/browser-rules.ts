@@ -1,6 +1,6 @@
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
-import { contentTypeOf, type Headers } from '../message.ts'
+import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
@@ -60,8 +60,7 @@ function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Sett
 }
 
 function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
-  if (joinsBy === undefined) return consumes === true
-  return new URLSearchParams(/\?(.*)/.exec(url)?.[1]).has(joinsBy)
+  return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
 /** Without TLS a browser does not say whose page sends a GET, such as that of an image. Then only an own Referer tells. */

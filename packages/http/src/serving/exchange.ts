@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { invariant } from '@gregor/base'
 import type { Caller, OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
-import { contentTypeOf, type Headers, pathOf } from '../message.ts'
+import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import { onAbort } from '../waiting.ts'
 import { type Bodies, bodyBytesByDefault, parseJsonBody } from './bodies.ts'
@@ -46,7 +46,7 @@ export function requestOf(
     caller,
     node,
     isForwarded,
-    query: new URLSearchParams(url.slice(pathOf(url).length)),
+    query: queryOf(url),
     contentType: contentTypeOf(headers),
     json: async (bytesMax) => parseJsonBody(await body(bytesMax)),
     param: (name) => {
