@@ -14,9 +14,7 @@ export function* planLeaders(
   cluster: BalanceCluster,
   { changesMax }: { readonly changesMax: number }
 ): InSlices<LeaderChange[]> {
-  const plan = new LeaderPlan(cluster, changesMax)
-  yield* plan.count(cluster.partitions)
-  yield* emptyLeaving(plan)
+  const plan = yield* emptyLeaving(cluster, changesMax)
   while (!plan.full && isUneven(plan.load)) {
     const best = yield* bestChange(plan)
     if (best === undefined) break
@@ -30,23 +28,23 @@ export function* planLeadersAway(
   cluster: BalanceCluster,
   { changesMax }: { readonly changesMax: number }
 ): InSlices<LeaderChange[]> {
-  const plan = new LeaderPlan(cluster, changesMax)
-  yield* plan.count(cluster.partitions)
-  yield* emptyLeaving(plan)
-  return plan.changes
+  return (yield* emptyLeaving(cluster, changesMax)).changes
 }
 
-function* emptyLeaving(plan: LeaderPlan): InSlices<void> {
+function* emptyLeaving(cluster: BalanceCluster, changesMax: number): InSlices<LeaderPlan> {
+  const plan = new LeaderPlan(cluster, changesMax)
+  yield* plan.count(cluster.partitions)
   for (const from of plan.load.brokers) {
     if (from.state !== 'leaving') continue
     for (const partition of yield* sortInSlices(from.partitions, biggestFirst)) {
-      if (plan.full) return
+      if (plan.full) return plan
       const gain = (to: BrokerLoad): number => to.gain(leadership(partition), 1)
       const [to] = plan.candidates(partition).sort((left, right) => gain(right) - gain(left) || left.id - right.id)
       if (to !== undefined) plan.add(partition, from, to)
       yield
     }
   }
+  return plan
 }
 
 interface Candidate {
