@@ -86,6 +86,8 @@ function jestConfig({ suite, mutant }: SuiteOrder): object {
     testEnvironment: 'node',
     extensionsToTreatAsEsm: ['.ts'],
     testMatch: [`<rootDir>/${suite}`],
+    // Builds of other commits have packages of the same names.
+    modulePathIgnorePatterns: ['<rootDir>/.tmp'],
     moduleNameMapper: { [String.raw`^(?:\.\./)+src/(.*)\.ts$`]: `<rootDir>/packages/${folder}/dist/$1.js` },
     transform: { ...(mutant && planting(mutant)), [String.raw`^.+\.ts$`]: ['@swc/jest', swc] },
     testTimeout: 20_000
