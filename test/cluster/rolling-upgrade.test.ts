@@ -6,7 +6,7 @@ import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { firstRelease, hasFirstRelease } from '../support/first-release.ts'
+import { hasRelease, releaseCommand } from '../support/releases.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { rawClient } from '../support/raw-client.ts'
@@ -62,12 +62,12 @@ async function inOrder(): Promise<[number, number, number]> {
   return [first!, second!, controller]
 }
 
-const upgrading = hasFirstRelease ? test : test.skip
+const upgrading = hasRelease('first') ? test : test.skip
 
 upgrading(
   'a cluster is upgraded and goes back under load, one broker at a time, and loses nothing',
   async () => {
-    const old = await firstRelease()
+    const old = await releaseCommand('first')
     for (const id of [1, 2, 3]) commands.set(id, old)
     cluster = await startTestCluster({ commandOf: (id) => commands.get(id) })
     const kafka = kafkaClient(cluster.bootstrap)
@@ -115,7 +115,7 @@ upgrading(
 upgrading(
   'share groups are off after an upgrade, and outlast the way back',
   async () => {
-    const old = await firstRelease()
+    const old = await releaseCommand('first')
     commands.set(1, old)
     const settings = { 'offsets.topic.num.partitions': '1' }
     cluster = await startTestCluster({ brokers: 1, settings, commandOf: (id) => commands.get(id) })

@@ -10,7 +10,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { afterEach, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Message } from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { firstRelease } from '../support/first-release.ts'
+import { releaseCommand } from '../support/releases.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
@@ -166,7 +166,7 @@ async function check(running: TestCluster): Promise<void> {
 const toStore = process.env['STORE']
 if (toStore !== undefined) {
   test('stores data with the first release', async () => {
-    const command = await firstRelease()
+    const command = await releaseCommand('first')
     cluster = await startTestCluster({ brokers: 1, settings, commandOf: () => command })
     await store(cluster)
     await cluster.stop(30_000)

@@ -56,14 +56,14 @@ import type { LagPorts } from './lag/ports.ts'
 import { positionsOf } from './lag/positions.ts'
 import { groupCoordinatorMetrics } from './metrics.ts'
 import type { EndTransactionMarker } from './runtime/core.ts'
-import { partitionFor } from './runtime/partition-for.ts'
+import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { CoordinatorLog, RuntimeObserver } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
 import { ShareGroupRequests } from './share-group-requests.ts'
 import type { ShareStates } from './share/share-states.ts'
 
-interface GroupCoordinatorOptions {
+interface GroupCoordinatorOptions extends TopicLayout {
   readonly settings: GroupSettings
   readonly cluster: ClusterView
   /** The partitions of __consumer_offsets that this broker leads. */
@@ -71,8 +71,6 @@ interface GroupCoordinatorOptions {
   /** Access to the leaders of partitions. Without it, the lag of groups is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
-  /** The number of partitions of __consumer_offsets; 0 while the topic does not exist. */
-  readonly partitionCount: () => number
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
@@ -119,8 +117,7 @@ export class GroupCoordinator {
 
   /** The partition of __consumer_offsets that holds a group; undefined while the topic does not exist. */
   partitionOf(groupId: string): number | undefined {
-    const count = this.options.partitionCount()
-    return count > 0 ? partitionFor(groupId, count) : undefined
+    return partitionIn(this.options, groupId)
   }
 
   /** This broker became the leader of a partition of __consumer_offsets, or is no longer. */

@@ -1,7 +1,7 @@
 import type { Clock, LeaderEpoch, Logger, Metrics, Scheduler, Timer } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { RequestId } from './runtime/core.ts'
-import { partitionFor } from './runtime/partition-for.ts'
+import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { PrunableLog } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShareCoreOptions, ShareInput } from './share/coordinator/context.ts'
@@ -18,11 +18,9 @@ import type {
   StateSummary
 } from './share/share-states.ts'
 
-interface ShareCoordinatorOptions extends ShareCoreOptions {
+interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
   /** The partitions of __share_group_state that this broker leads. */
   readonly log: PrunableLog
-  /** The number of partitions of __share_group_state; 0 while the topic does not exist. */
-  readonly partitionCount: () => number
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -98,9 +96,9 @@ export class ShareCoordinator implements ShareStates {
     key: SharePartitionKey,
     input: (requestId: RequestId<Answer | (SavedState & StateSummary)>) => ShareInput
   ): Promise<Answer | (SavedState & StateSummary)> {
-    const count = this.#options.partitionCount()
-    if (count === 0) return Promise.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE))
-    return this.#runtime.submit(partitionFor(shareKeyName(key), count), { input, failure: withoutState })
+    const partition = partitionIn(this.#options, shareKeyName(key))
+    if (partition === undefined) return Promise.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    return this.#runtime.submit(partition, { input, failure: withoutState })
   }
 
   #pruneLater(): void {

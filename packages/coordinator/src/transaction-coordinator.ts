@@ -11,7 +11,7 @@ import type {
   TransactionState as ListedTransaction
 } from '@gregor/protocol/messages/list-transactions'
 import { type MarkerPorts, MarkerWriter } from './markers/marker-writer.ts'
-import { partitionFor } from './runtime/partition-for.ts'
+import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { CoordinatorLog } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
@@ -29,12 +29,10 @@ import { TransactionCore } from './transaction/transaction-core.ts'
 import { transactionCoordinatorMetrics } from './transaction/transaction-metrics.ts'
 import { createTransactionObserver } from './transaction/transaction-observer.ts'
 
-interface TransactionCoordinatorOptions {
+interface TransactionCoordinatorOptions extends TopicLayout {
   readonly settings: TransactionSettings
   /** The partitions of __transaction_state that this broker leads. */
   readonly log: CoordinatorLog
-  /** The number of partitions of __transaction_state; 0 while the topic does not exist. */
-  readonly partitionCount: () => number
   /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
   /** Access to the leaders of the partitions of transactions. */
@@ -104,8 +102,7 @@ export class TransactionCoordinator {
 
   /** The partition of __transaction_state that holds a transactional id; undefined while the topic does not exist. */
   partitionOf(transactionalId: string): number | undefined {
-    const count = this.options.partitionCount()
-    return count > 0 ? partitionFor(transactionalId, count) : undefined
+    return partitionIn(this.options, transactionalId)
   }
 
   /** This broker became the leader of a partition of __transaction_state, or is no longer. */

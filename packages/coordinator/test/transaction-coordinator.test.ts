@@ -26,6 +26,7 @@ class Coordination {
     this.coordinator = new TransactionCoordinator({
       settings: defaultBrokerConfig,
       log,
+      placement: () => 'kafka',
       partitionCount: () => this.partitionCount,
       takeProducerId: async () => {
         if (!this.reachesController) throw new Error('no controller')

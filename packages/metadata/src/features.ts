@@ -27,6 +27,18 @@ export interface Feature {
 export const features: readonly Feature[] = [
   /** Eligible leader replicas, KIP-966. */
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
+  /**
+   * At level 1, groups, transactional ids and share state are in the same partitions of the internal topics as in Kafka. The
+   * level can change only while none of these topics exists.
+   */
+  {
+    name: 'gregor.coordinator.version',
+    minLevel: 0,
+    maxLevel: 1,
+    firstLevel: 0,
+    foundingLevel: 1,
+    adds: { 1: 'place groups and transactions as Kafka does' }
+  },
   /** Gregor's own formats, of which Kafka's levels say nothing. */
   {
     name: 'gregor.version',
@@ -59,6 +71,8 @@ export const features: readonly Feature[] = [
 
 /** The feature whose levels guard the formats of Gregor. */
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
+
+export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
 

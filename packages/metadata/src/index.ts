@@ -17,6 +17,7 @@ export {
 } from './reassignment.ts'
 export { placeReplicas, type PlacementBroker, type PlacementRequest } from './placement.ts'
 export {
+  coordinatorVersion,
   featureRecord,
   features,
   finalizedLevel,

@@ -1,6 +1,6 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
-import { partitionFor } from '@gregor/coordinator'
-import type { MetadataImage } from '@gregor/metadata'
+import { type KeyPlacement, partitionFor, type TopicLayout } from '@gregor/coordinator'
+import { coordinatorVersion, finalizedLevel, type MetadataImage } from '@gregor/metadata'
 
 /** A partition of a coordinator's topic; its leader coordinates all keys in it. */
 export interface CoordinatorPartition {
@@ -18,6 +18,17 @@ export function coordinatorPartition(
 ): CoordinatorPartition | undefined {
   const partitions = image.topicByName(topic)?.partitions
   if (partitions === undefined) return undefined
-  const index = partitionFor(key, partitions.length)
+  const index = partitionFor(key, partitions.length, keyPlacement(image))
   return { index, leader: partitions[index]?.leader ?? NO_BROKER }
 }
+
+/** How the keys of a coordinator are spread over its topic, according to the current metadata. */
+export function topicLayout(image: MetadataImage, topic: string): TopicLayout {
+  return {
+    partitionCount: () => image.topicByName(topic)?.partitions.length ?? 0,
+    placement: () => keyPlacement(image)
+  }
+}
+
+const keyPlacement = (image: MetadataImage): KeyPlacement =>
+  finalizedLevel(image, coordinatorVersion) === 0 ? 'masked' : 'kafka'

@@ -8,6 +8,7 @@ import type { ListenerTls } from '@gregor/tls'
 import { createAuthorizer, guarded } from '../../src/access/guard.ts'
 import { AuditLog } from '../../src/audit/audit-log.ts'
 import { audited } from '../../src/audit/audited.ts'
+import { topicLayout } from '../../src/groups/coordinator-partition.ts'
 import { createBroker, type KafkaBroker } from '../../src/broker.ts'
 import { clusterView } from '../../src/groups/cluster-view.ts'
 import { createKafkaListener } from '../../src/io/kafka-listener.ts'
@@ -102,7 +103,7 @@ export class Harness {
       cluster: clusterView(this.cluster.image),
       shareStates,
       log: new MemoryCoordinatorLog(),
-      partitionCount: () => this.cluster.image.topicByName('__consumer_offsets')?.partitions.length ?? 0,
+      ...topicLayout(this.cluster.image, '__consumer_offsets'),
       clock: time,
       scheduler: time,
       random,
@@ -112,7 +113,7 @@ export class Harness {
     const shareCoordinator = new ShareCoordinator({
       settings: this.config.values,
       log: new MemoryCoordinatorLog(),
-      partitionCount: () => this.cluster.image.topicByName('__share_group_state')?.partitions.length ?? 0,
+      ...topicLayout(this.cluster.image, '__share_group_state'),
       partitionExists: ({ topicId, partition }) => this.cluster.image.partition(topicId, partition) !== undefined,
       clock: time,
       scheduler: time,
@@ -122,7 +123,7 @@ export class Harness {
     this.transactions = new TransactionCoordinator({
       settings: this.config.values,
       log: new MemoryCoordinatorLog(),
-      partitionCount: () => this.cluster.image.topicByName('__transaction_state')?.partitions.length ?? 0,
+      ...topicLayout(this.cluster.image, '__transaction_state'),
       takeProducerId: async () => (await this.controller.allocateProducerIds()).first,
       markers: {
         leaderOf: (topic, partition) => this.cluster.image.topicByName(topic)?.partitions[partition]?.leader ?? 'gone',

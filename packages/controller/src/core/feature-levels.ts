@@ -1,10 +1,13 @@
 import {
+  coordinatorVersion,
   type Feature,
   featureRecord,
   features,
   finalizedLevel,
+  internalTopics,
   levelsOf,
   type LevelRange,
+  type MetadataImage,
   type MetadataRecord,
   type QuorumMember
 } from '@gregor/metadata'
@@ -86,4 +89,12 @@ export function whatHinders(
     if (hindrance !== undefined) return hindrance
   }
   return undefined
+}
+
+/** Why the level of a feature can no longer change in this cluster; undefined if it can. */
+export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, feature: Feature): string | undefined {
+  if (feature !== coordinatorVersion) return undefined
+  const { consumerOffsets, transactionState, shareGroupState } = internalTopics
+  const topic = [consumerOffsets, transactionState, shareGroupState].find((name) => image.topicByName(name))
+  return topic && `The level cannot change, because it determines which partition of ${topic} holds each record.`
 }

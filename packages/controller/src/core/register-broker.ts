@@ -9,6 +9,7 @@ import {
   type MetadataRecord
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import { whyLevelIsFinal } from './feature-levels.ts'
 import { giveWay, type KafkaRun, wrongFolders } from './from-kafka.ts'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
@@ -70,16 +71,21 @@ export function registerBroker(
 
 /** A broker must know the formats that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  for (const feature of features) {
+  // A level that cannot change is reported first: changing the others would not help.
+  const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
+  for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
     const level = finalizedLevel(image, feature)
     if (level >= minLevel && level <= maxLevel) continue
     const [change, to] = level > maxLevel ? ['downgrade', maxLevel] : ['upgrade', minLevel]
+    const alternative = final.includes(feature)
+      ? ''
+      : `, or first run: kafka-features ${change} --feature ${feature.name}=${to}`
     return refusal(
       ErrorCode.UNSUPPORTED_VERSION,
       `Unable to register because the broker does not support finalized version ${level} of ${feature.name}. ` +
         `The broker wants a version between ${minLevel} and ${maxLevel}, inclusive. ` +
-        `Start the version that the other brokers run, or first run: kafka-features ${change} --feature ${feature.name}=${to}`
+        `Start the version that the other brokers run${alternative}`
     )
   }
   return undefined

@@ -1,18 +1,20 @@
 import { describe, expect, test } from '@jest/globals'
 import { partitionFor } from '../../src/runtime/partition-for.ts'
 
-describe('the partition of a group', () => {
-  // The expected values come from Java's String.hashCode.
+describe('the partition of a key, of 50', () => {
+  // Computed with Kafka 4.3.1's Utils.abs and with a mask. test/interop/placement.test.ts compares many more keys.
   test.each([
-    ['', 0],
-    ['hello', 99_162_322],
-    ['test-group', 627_841_412],
-    ['payments', 1_382_682_413],
-    ['Größe ☃', 2_085_912_468],
-    ['my-group', -1_906_497_762],
-    ['polygenelubricants', -(2 ** 31)]
-  ])('%j is placed by its Java hash without the sign bit', (id, hash) => {
-    expect(partitionFor(id, 50)).toBe((hash & 0x7fffffff) % 50)
-    expect(partitionFor(id, 7)).toBe((hash & 0x7fffffff) % 7)
+    ['', 0, 0],
+    ['hello', 22, 22],
+    ['test-group', 12, 12],
+    ['Größe ☃', 18, 18],
+    ['😀-readers', 28, 28],
+    ['my-group', 12, 36],
+    ['orders-consumer', 40, 8],
+    // Its hash is Integer.MIN_VALUE.
+    ['polygenelubricants', 0, 0]
+  ])('%j is in partition %i as in Kafka, and in %i with the masked hash', (key, kafka, masked) => {
+    expect(partitionFor(key, 50, 'kafka')).toBe(kafka)
+    expect(partitionFor(key, 50, 'masked')).toBe(masked)
   })
 })

@@ -35,6 +35,7 @@ export class CoordinatorStory {
       shareStates: this.shareStates,
       ...(lag && { lag }),
       log,
+      placement: () => 'kafka',
       partitionCount: () => this.partitionCount,
       clock: this.time,
       scheduler: this.time,

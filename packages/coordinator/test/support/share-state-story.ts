@@ -68,6 +68,7 @@ export class ShareStateStory {
         ...settings
       },
       log: this.log,
+      placement: () => 'kafka',
       partitionCount: () => 1,
       partitionExists: () => this.topicExists,
       clock: this.time,

@@ -1,4 +1,4 @@
-import { featureRecord, features, gregorVersion, type MetadataRecord } from '@gregor/metadata'
+import { coordinatorVersion, featureRecord, features, gregorVersion, type MetadataRecord } from '@gregor/metadata'
 import type { Findings } from '../findings.ts'
 import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { isMoving } from './import-partition.ts'
@@ -29,6 +29,8 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
   const records = features
     .filter(({ name }) => imported.includes(name))
     .map((feature) => featureRecord(feature, image.features.get(feature.name) ?? 0))
+  // Kafka's records stay in their partitions of the internal topics.
+  records.push(featureRecord(coordinatorVersion, 1))
   const hasMoves = [...image.topics.values()].some(({ partitions }) => partitions.some(isMoving))
   return hasMoves ? [...records, featureRecord(gregorVersion, movesLevel)] : records
 }

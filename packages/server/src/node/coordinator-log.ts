@@ -51,8 +51,3 @@ export function coordinatorLog(options: {
     }
   }
 }
-
-/** The number of partitions of an internal topic; 0 while it does not exist. */
-export function partitionCountOf(image: MetadataImage, topic: string): number {
-  return image.topicByName(topic)?.partitions.length ?? 0
-}

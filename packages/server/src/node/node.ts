@@ -17,7 +17,8 @@ import {
   clusterView,
   planMemory,
   prepareWithin,
-  ShareStateClient
+  ShareStateClient,
+  topicLayout
 } from '@gregor/broker'
 import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
 import { GroupCoordinator, ShareCoordinator, type ShareStates, TransactionCoordinator } from '@gregor/coordinator'
@@ -30,7 +31,7 @@ import { BrokerRequests } from './broker-requests.ts'
 import { type FolderIdentity, readFolderIdentities, storageIdOf, writeFolderIdentity } from './meta-properties.ts'
 import { type MetadataLog, openMetadataLog } from './metadata-log.ts'
 import { type Platform, platformFor } from './platform.ts'
-import { coordinatorLog, partitionCountOf } from './coordinator-log.ts'
+import { coordinatorLog } from './coordinator-log.ts'
 import { cleanerSettings } from './cleaner-settings.ts'
 import { logDirSettings } from './log-dir-settings.ts'
 import { foundingCredentials } from './founding-credentials.ts'
@@ -388,7 +389,7 @@ class Node {
         replicas,
         timeoutMs: values['share.coordinator.write.timeout.ms']
       }),
-      partitionCount: () => partitionCountOf(image, internalTopics.shareGroupState),
+      ...topicLayout(image, internalTopics.shareGroupState),
       partitionExists: ({ topicId, partition }) => image.partition(topicId, partition) !== undefined
     })
     const shareStates = new ShareStateClient({
@@ -410,7 +411,7 @@ class Node {
         replicas,
         timeoutMs: values['offsets.commit.timeout.ms']
       }),
-      partitionCount: () => partitionCountOf(image, internalTopics.consumerOffsets)
+      ...topicLayout(image, internalTopics.consumerOffsets)
     })
     const producerIds = new ProducerIdManager(client)
     const timeoutMs = values['request.timeout.ms']
@@ -418,7 +419,7 @@ class Node {
       ...platformFor(platform, 'coordinator'),
       settings: values,
       log: coordinatorLog({ topic: internalTopics.transactionState, image, replicas, timeoutMs }),
-      partitionCount: () => partitionCountOf(image, internalTopics.transactionState),
+      ...topicLayout(image, internalTopics.transactionState),
       takeProducerId: () => producerIds.take(),
       markers: markerPorts({ image, brokers })
     })

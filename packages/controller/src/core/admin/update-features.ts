@@ -5,7 +5,7 @@ import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponseInput
 } from '@gregor/protocol/messages/update-features'
-import { whatHinders } from '../feature-levels.ts'
+import { whatHinders, whyLevelIsFinal } from '../feature-levels.ts'
 import type { Outcome } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { tierLevel, whatNeedsTier } from '../tier/tier-configs.ts'
@@ -78,6 +78,8 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   }
   if (level > present && upgradeType !== UpgradeType.upgrade) return "Can't downgrade to a newer version."
   if (fixed === true) return `Can't downgrade the version of this feature: this cluster keeps it at ${present}.`
+  const final = whyLevelIsFinal(state.image, feature)
+  if (final !== undefined) return final
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
     return 'Partitions are moving to other brokers, which that version cannot do. Wait for their end, or cancel the moves.'
   }

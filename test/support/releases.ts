@@ -1,0 +1,23 @@
+import { execFile, spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { repository } from './sources.ts'
+
+/** The commits of the released versions, whose data must open with this one. */
+const commits = {
+  first: '81df01332090cbc4b8e058e5f988dd55936e3200',
+  second: 'b19deae71bd0f8bb295eb879b5d7703b0c242aa8'
+} as const
+export type Release = keyof typeof commits
+
+const script = join(repository, 'scripts', 'build-commit.mjs')
+
+/** Whether the clone has a release: a shallow one needs `git fetch --unshallow`. */
+export const hasRelease = (release: Release): boolean =>
+  spawnSync('git', ['cat-file', '-e', `${commits[release]}^{commit}`], { cwd: repository }).status === 0
+
+/** Builds a release from the history, once, and returns its `gregor` command. */
+export async function releaseCommand(release: Release): Promise<string> {
+  const { stdout } = await promisify(execFile)(process.execPath, [script, commits[release]], { cwd: repository })
+  return stdout.trim()
+}
