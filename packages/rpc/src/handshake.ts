@@ -11,6 +11,7 @@ export interface Greeting {
   /** `anyNode`: whichever node listens there. */
   readonly toNodeId: number
   readonly features?: string | undefined
+  readonly directoryId?: string | undefined
 }
 
 /** Stands for the node at an address whose node id is unknown. */
@@ -22,7 +23,8 @@ export const greetingHeaders = {
   fromNodeId: 'gregor-from-node-id',
   incarnationId: 'gregor-incarnation-id',
   toNodeId: 'gregor-to-node-id',
-  features: 'gregor-features'
+  features: 'gregor-features',
+  directoryId: 'gregor-directory-id'
 } as const
 
 /** Reads a greeting from headers; undefined when one is missing or a node id is malformed. */
@@ -33,7 +35,7 @@ export function parseGreeting(header: (name: string) => string | undefined): Gre
   const incarnationId = header(greetingHeaders.incarnationId)
   if (fromNodeId === undefined || toNodeId === undefined || incarnationId === undefined) return undefined
   const [clusterId = '', features] = [header(greetingHeaders.clusterId), header(greetingHeaders.features)]
-  return { clusterId, fromNodeId, incarnationId, toNodeId, features }
+  return { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId: header(greetingHeaders.directoryId) }
 }
 
 function parseNodeId(text: string | undefined): number | undefined {
@@ -47,7 +49,7 @@ function parseNodeId(text: string | undefined): number | undefined {
 export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentity): Result<PeerIdentity, string> {
   if (greeting === undefined)
     return err(`node ${self.nodeId} received no valid greeting: the caller is not a Gregor node`)
-  const { clusterId, fromNodeId, incarnationId, toNodeId, features } = greeting
+  const { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId } = greeting
   const own = self.clusterId()
   if (clusterId !== '' && own !== '' && clusterId !== own) {
     return err(
@@ -58,11 +60,11 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   if (toNodeId !== self.nodeId && toNodeId !== anyNode) {
     return err(
       `node ${fromNodeId} looks for node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
-        `correct that node's address in controller.quorum.voters or its advertised listener`
+        `unless DNS is about to catch up, correct that node's address in controller.quorum.voters or its advertised listener`
     )
   }
   if (fromNodeId === self.nodeId && incarnationId !== self.incarnationId) {
     return err(`two processes use node id ${self.nodeId}: give each its own node.id`)
   }
-  return ok({ nodeId: fromNodeId, incarnationId, features })
+  return ok({ nodeId: fromNodeId, incarnationId, features, directoryId })
 }

@@ -31,4 +31,6 @@ export interface PeerIdentity {
   readonly incarnationId: string
   /** The features that it supports; undefined = an earlier version, which tells none. */
   readonly features?: string | undefined
+  /** The `directory.id` of its metadata log; undefined = its version does not send it. */
+  readonly directoryId?: string | undefined
 }

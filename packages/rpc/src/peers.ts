@@ -43,6 +43,8 @@ export interface LocalIdentity {
   readonly clusterId: () => string
   /** The features that this version supports, as text. Default: it tells none. */
   readonly features?: string
+  /** The `directory.id` with which this process is a member of the quorum. */
+  readonly directoryId?: string
 }
 
 /** The address at which a node listens for its peers. */

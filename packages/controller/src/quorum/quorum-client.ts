@@ -68,10 +68,11 @@ export class QuorumClient {
     const { contacts } = book
     const answers = new Map<BrokerId, QuorumState>()
     const hear = (answer: CallResponse | undefined): BrokerId | undefined => this.#hear(answer, answers)
+    // Known members are asked by their ids. But an address that was learned from a bootstrap server may have led to the wrong node.
+    const asksServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
       ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), stateDeadlineMs))),
-      // Once the members are known, they are asked by their ids.
-      ...(contacts.length > 0 ? [] : book.bootstrapConnections).map(async (connection) => {
+      ...(asksServers ? book.bootstrapConnections : []).map(async (connection) => {
         const id = hear(await this.#askBy(connection, this.#stateRequest(), stateDeadlineMs))
         if (id !== undefined) book.learn({ ...connection.address, nodeId: id })
       })

@@ -1,7 +1,7 @@
 import { Metadata, status as Status, type Client, type StatusObject } from '@grpc/grpc-js'
 import { addressText, type Histogram, type Logger, type Metrics } from '@gregor/base'
 import type { CallRequestInput, CallResponse, PingResponse } from '../generated/controller.ts'
-import { greetingHeaders } from '../handshake.ts'
+import { anyNode, greetingHeaders } from '../handshake.ts'
 import type { PeerLimits } from '../limits.ts'
 import { rpcMetrics } from '../metrics.ts'
 import type { PeerStream } from '../peer-stream.ts'
@@ -21,6 +21,7 @@ import {
   type PeerMethod
 } from './methods.ts'
 import { channelOptions } from './options.ts'
+import { refusedStatus } from './status.ts'
 import { startCall, statusOf } from './unary-call.ts'
 
 export interface PeerConnectionOptions {
@@ -35,6 +36,12 @@ export interface PeerConnectionOptions {
 
 /** A new HTTP/2 connection sends this much at once; a larger call would delay those behind it. */
 const smallCallBytesMax = 64 * 1024
+
+/**
+ * After these statuses the next use resolves the name and connects again. A refusal may come from another node that has taken over
+ * the address, and that connection would stay healthy after the name has been corrected.
+ */
+const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
 /** The gRPC connections to one remote node. */
 export class GrpcPeerConnection implements PeerConnection {
@@ -85,10 +92,13 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    const channel = prepared.length > smallCallBytesMax ? this.#large : this.#control
+    // No node refuses a call for `anyNode`, so only a new connection shows which node has the name now.
+    const fresh = this.address.nodeId === anyNode ? this.#channel() : undefined
+    const channel = fresh ?? (prepared.length > smallCallBytesMax ? this.#large : this.#control)
     try {
       return await this.#ask(channel, { method: callMethod, request: prepared, deadlineMs })
     } finally {
+      fresh?.close()
       this.#callSeconds.observe((performance.now() - startMs) / 1000)
     }
   }
@@ -123,7 +133,7 @@ export class GrpcPeerConnection implements PeerConnection {
     const end = (): void => stream.close()
     const onOver = ({ code, details }: StatusObject): void => {
       this.#open.delete(end)
-      if (code === Status.UNAVAILABLE || code === Status.CANCELLED) channel.discard(client)
+      if (reconnectAfter.has(code) || code === Status.CANCELLED) channel.discard(client)
       security.failed(this.address, client, details)
     }
     const stream = openStream({
@@ -161,7 +171,7 @@ export class GrpcPeerConnection implements PeerConnection {
 
   #afterFailure(channel: Channel, client: Client, error: unknown): void {
     const status = statusOf(error)
-    if (status?.code === Status.UNAVAILABLE) channel.discard(client)
+    if (reconnectAfter.has(status?.code)) channel.discard(client)
     else channel.discardUnlessReady(client)
     this.#options.security.failed(this.address, client, status?.details ?? '')
   }
@@ -174,6 +184,7 @@ export class GrpcPeerConnection implements PeerConnection {
     metadata.set(greetingHeaders.incarnationId, identity.incarnationId)
     metadata.set(greetingHeaders.toNodeId, String(this.address.nodeId))
     if (identity.features !== undefined) metadata.set(greetingHeaders.features, identity.features)
+    if (identity.directoryId !== undefined) metadata.set(greetingHeaders.directoryId, identity.directoryId)
     return metadata
   }
 }

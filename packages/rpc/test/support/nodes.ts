@@ -132,6 +132,8 @@ export interface Proxy {
   readonly port: number
   /** As when a process dies, towards both sides: its connections are reset or just end, and new ones are refused. */
   kill(how: 'reset' | 'end'): Promise<void>
+  /** As when a DNS entry changes: new connections go to another port, and open ones stay. */
+  redirect(port: number): void
   /** As when a cable is cut: nothing passes any more, and nobody is told. */
   freeze(): void
   /** From now on nothing passes from the node to those who dial it: what still arrives there waits for no word of it. */
@@ -143,7 +145,8 @@ export interface Proxy {
 }
 
 /** A connection that has brought `bytesMax` to the node is stuck, as one whose network is slow. */
-export async function startProxy(targetPort: number, { bytesMax = Infinity } = {}): Promise<Proxy> {
+export async function startProxy(firstTargetPort: number, { bytesMax = Infinity } = {}): Promise<Proxy> {
+  let targetPort = firstTargetPort
   const sockets = new Set<Socket>()
   const fromDiallers = new Set<Socket>()
   let stuckCount = 0
@@ -184,6 +187,7 @@ export async function startProxy(targetPort: number, { bytesMax = Infinity } = {
   return {
     port,
     kill,
+    redirect: (to) => void (targetPort = to),
     freeze: () => silence(() => true),
     silenceNode: () => silence((socket) => !fromDiallers.has(socket)),
     silenceDiallers: () => silence((socket) => fromDiallers.has(socket)),

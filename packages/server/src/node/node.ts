@@ -337,7 +337,8 @@ class Node {
       nodeId,
       incarnationId,
       clusterId: () => this.#controller?.image.clusterId ?? clusterId ?? '',
-      features: supportedFeatures
+      features: supportedFeatures,
+      directoryId: this.#metadataLog.directoryId
     }
     const peers = platform.createPeers(identity)
     const server = platform.createPeerServer({ ...rpc, identity })

@@ -28,7 +28,8 @@ export const faultKinds = [
   'strikeMove',
   'strikeQueue',
   'bucketFails',
-  'strikeTier'
+  'strikeTier',
+  'swapAddresses'
 ] as const
 
 export type FaultKind = (typeof faultKinds)[number]
@@ -63,7 +64,8 @@ const most: Record<FaultKind, number> = {
   strikeMove: 120,
   strikeQueue: 60,
   bucketFails: 120,
-  strikeTier: 60
+  strikeTier: 60,
+  swapAddresses: 30
 }
 
 /** Of a cluster whose nodes have two log dirs, one of which fails in most of the runs. */
@@ -106,7 +108,8 @@ const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
   'strikeMove',
   'strikeQueue',
   'bucketFails',
-  'strikeTier'
+  'strikeTier',
+  'swapAddresses'
 ])
 
 /** Each kind is off in most of the runs. In some, those that are there come thick and fast. */

@@ -8,6 +8,7 @@ import { spareDir } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
 import type { Steps } from './steps.ts'
+import { swapAddresses } from './swap-addresses.ts'
 
 export interface Strike {
   readonly cluster: SimCluster
@@ -77,6 +78,7 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
     )
     return cutFor(context, ways)
   },
+  swapAddresses,
   clog: (context) => {
     const { cluster, random, later } = context
     const [from, to] = twoHosts(context)

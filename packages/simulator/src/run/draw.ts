@@ -13,6 +13,7 @@ import {
   withSlowProcesses,
   withStruckMoves
 } from '../faults/rates.ts'
+import { withAddressSwaps } from '../faults/swap-addresses.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
@@ -50,7 +51,7 @@ function drawTroubledRun(seed: number): Draw {
   const twoDirs = dirsRandom.chance(0.25)
   const groups = drawGroups(seed)
   const withShortages = (faults: FaultRates): FaultRates =>
-    withDescriptorShortages(faults, new SeededRandom(seed ^ 0xf11e))
+    withDescriptorShortages(withAddressSwaps(faults, new SeededRandom(seed ^ 0xadd2)), new SeededRandom(seed ^ 0xf11e))
   const intervalMs = drawMovesInterval(seed)
   const nodeCount = drawNodeCount(random, intervalMs !== undefined)
   const draw = {

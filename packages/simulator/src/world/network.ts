@@ -41,6 +41,8 @@ export class SimNetwork {
   readonly #time: WorldTime
   readonly #random: SeededRandom
   readonly #routes = new Map<number, Route>()
+  /** Outdated DNS entries: the host that a host reaches when it dials the name of a node. */
+  readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
 
@@ -88,7 +90,13 @@ export class SimNetwork {
     for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) pipe.release()
   }
 
+  /** The host that `from` reaches by the name of a node. */
+  resolve(from: number, nodeId: number): number {
+    return this.staleNames.get(`${from}>${nodeId}`) ?? nodeId
+  }
+
   healAll(): void {
+    this.staleNames.clear()
     for (const [key, route] of this.#routes) {
       route.extraDelayMs = 0
       this.heal(Math.floor(key / hostsMax), key % hostsMax)

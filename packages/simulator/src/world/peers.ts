@@ -148,7 +148,7 @@ export class PeerWorld {
   ): SimStream {
     const { network } = this.#options
     const { process, identity, address } = from
-    const to = address.nodeId
+    const to = network.resolve(process.host, address.nodeId)
     const server = this.#servers.get(to)
     const stream = new SimStream({
       network,
@@ -173,7 +173,7 @@ export class PeerWorld {
       return stream
     }
     let arrived = false
-    const greeting = greetingOf(identity, to)
+    const greeting = greetingOf(identity, address.nodeId)
     stream.near.pipe.send(`open ${kind} ${process.host}>${to}`, () => {
       arrived = true
       const listening = this.#servers.get(to)
@@ -227,7 +227,7 @@ export class PeerWorld {
   ): Promise<Answer> {
     const { network } = this.#options
     const { process, identity, address } = from
-    const to = address.nodeId
+    const to = network.resolve(process.host, address.nodeId)
     return new Promise((resolve, reject) => {
       const timer = process.after(question.deadlineMs, () =>
         reject(new PeerError('deadline', `node ${to} did not answer in ${question.deadlineMs} ms`))
@@ -251,7 +251,7 @@ export class PeerWorld {
       network.carry(process.host, server.process, {
         label: `${question.label} ${process.host}>${to}`,
         deliver: () => {
-          const admitted = checkGreeting(greetingOf(identity, to), server.identity)
+          const admitted = checkGreeting(greetingOf(identity, address.nodeId), server.identity)
           if (!admitted.ok) return back('refused', () => reject(new PeerError('refused', admitted.error)))
           question.answer(server, admitted.value).then(
             (answer) => {
@@ -278,7 +278,8 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
     fromNodeId: identity.nodeId,
     incarnationId: identity.incarnationId,
     toNodeId,
-    features: identity.features
+    features: identity.features,
+    directoryId: identity.directoryId
   }
 }
 

@@ -1,0 +1,29 @@
+import type { SeededRandom } from '../world/random.ts'
+import type { FaultRates } from './rates.ts'
+import type { Strike } from './strikes.ts'
+
+/** In some runs, nodes restart with each other's addresses, as pods do. */
+export function withAddressSwaps(faults: FaultRates, random: SeededRandom): FaultRates {
+  return random.chance(0.15) ? new Map([...faults, ['swapAddresses', random.between(5, 30)]]) : faults
+}
+
+/**
+ * Two or more nodes restart, each at the previous address of the next. Every host resolves their names to the old addresses until
+ * its own DNS cache expires.
+ */
+export function swapAddresses({ cluster, random, later }: Strike): boolean {
+  const { nodes, network } = cluster
+  if (nodes.length < 2) return false
+  const first = random.int(nodes.length)
+  const moved = [...nodes.slice(first), ...nodes.slice(0, first)].slice(0, 2 + random.int(nodes.length - 1))
+  for (const [index, node] of moved.entries()) {
+    node.kill()
+    later(random.skewed(100, 2_000), () => node.boot())
+    for (const { id } of nodes) {
+      const entry = `${id}>${node.id}` as const
+      network.staleNames.set(entry, moved[(index + 1) % moved.length]!.id)
+      later(random.skewed(500, 10_000), () => network.staleNames.delete(entry))
+    }
+  }
+  return true
+}
