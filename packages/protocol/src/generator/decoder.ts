@@ -58,7 +58,8 @@ function decodeValue(plan: MessagePlan, struct: PlannedStruct, field: PlannedFie
   }
   if (field.type.kind === 'struct') {
     const plain = `decode${plan.planOf(field.type.struct).name}(reader, version)`
-    return whenNullable(`(reader.structPresent() ? ${plain} : null)`, plain)
+    const isPresent = field.options.tag === undefined ? 'structPresent' : 'taggedStructPresent'
+    return whenNullable(`(reader.${isPresent}() ? ${plain} : null)`, plain)
   }
   if (field.type.kind === 'array') throw new Error('arrays are statements')
   const { scalar } = field.type

@@ -60,7 +60,7 @@ export function decodeConsumerGroupMemberMetadataValue(reader: Reader, version: 
     const end = reader.taggedFieldEnd()
     switch (tag) {
       case 0: {
-        classicMemberMetadata = (reader.structPresent() ? decodeClassicMemberMetadata(reader, version) : null)
+        classicMemberMetadata = (reader.taggedStructPresent() ? decodeClassicMemberMetadata(reader, version) : null)
         reader.finishTaggedField(end)
         break
       }

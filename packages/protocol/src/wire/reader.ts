@@ -183,6 +183,11 @@ export class Reader {
     throw malformed(`marker of a nullable struct at byte ${this.position - 1} is ${marker}; 1 and -1 are allowed`)
   }
 
+  /** In a tagged field, Kafka marks a null struct with 0 instead of -1, and reads any marker below 1 as null. */
+  taggedStructPresent(): boolean {
+    return this.int8() > 0
+  }
+
   taggedFieldCount(): number {
     const count = this.uvarint()
     if (count > TAGGED_FIELDS_MAX) throw malformed(`${count} tagged fields, at most ${TAGGED_FIELDS_MAX} are allowed`)

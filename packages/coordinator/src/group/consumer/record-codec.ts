@@ -73,7 +73,7 @@ export function encodeConsumerRecord(record: ConsumerRecord): Encoded {
       const key = { groupId, memberId: record.member }
       return {
         key: encodeVersioned(encodeConsumerGroupMemberMetadataKey, key, keyOf(ConsumerKeyType.member)),
-        value: record.value && encodeVersioned(encodeConsumerGroupMemberMetadataValue, record.value, VALUE)
+        value: record.value && encodeMember(record.value)
       }
     }
     case 'consumer-target-epoch': {
@@ -173,6 +173,18 @@ export function decodeGroupValue(
     if (!(error instanceof ProtocolError) || value.length < GROUP_EPOCH_POSITION + 4) throw error
     return { epoch: value.readInt32BE(GROUP_EPOCH_POSITION), metadataHash: undefined }
   }
+}
+
+/**
+ * The tagged fields of a member without classic metadata: one field, tag 0, size 1, and a null marker. The field must
+ * be present, because Kafka takes a member without it for a classic one. Kafka's own marker is 0, which brokers up to
+ * b19deae7 reject. Both read this marker as null: Kafka as the varint -1, and Gregor as the int8 -1 in its first byte.
+ */
+const NO_CLASSIC_METADATA = Buffer.from([1, 0, 1, 0xff, 0xff, 0xff, 0xff, 0x0f])
+
+function encodeMember(member: ConsumerMember): Buffer {
+  const bytes = encodeVersioned(encodeConsumerGroupMemberMetadataValue, member, VALUE)
+  return member.classicMemberMetadata === null ? Buffer.concat([bytes.subarray(0, -1), NO_CLASSIC_METADATA]) : bytes
 }
 
 /** Copies the metadata, because views would keep the whole read buffer in memory. */

@@ -25,7 +25,7 @@ describe('records of consumer groups, byte for byte', () => {
     )
   })
 
-  test('a member', () => {
+  test('reads a member as Kafka and earlier releases write it, and writes a form that both read', () => {
     const value = {
       instanceId: null,
       rackId: 'r',
@@ -39,8 +39,13 @@ describe('records of consumer groups, byte for byte', () => {
     }
     expect(hex({ type: 'consumer-member', group: 'g', member: 'm', value })).toEqual({
       key: spaced('0005 000167 00016d'),
-      value: spaced('0000 00 0272 0263 032f68 02 0274 00 00000010 0275 00')
+      value: spaced('0000 00 0272 0263 032f68 02 0274 00 00000010 0275 01 00 01 ffffffff0f')
     })
+    const writers = { kafka: '01 00 01 00', earlierReleases: '00', today: '01 00 01 ffffffff0f' }
+    for (const taggedFields of Object.values(writers)) {
+      const bytes = Buffer.from(spaced(`0000 00 0272 0263 032f68 02 0274 00 00000010 0275 ${taggedFields}`), 'hex')
+      expect(groupRecordCodec.decode(Buffer.from('000500016700016d', 'hex'), bytes)).toMatchObject({ value })
+    }
   })
 
   test('the target assignment and what a member has', () => {
