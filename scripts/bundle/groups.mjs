@@ -7,7 +7,7 @@ const core = compiled(
   '(?:base|config|protocol|log)/',
   'tls/(?!forge|jks|pkcs12)',
   'metadata/(?:acls|balance/copy-bytes)',
-  'migrate/(?:marker|io/(?:start|markers|scan-file))',
+  'migrate/(?:marker|io/(?:start|markers|gregor-folder|scan-file))',
   'broker/network/log-limiter',
   'server/config',
   'server/io/(?:collect-garbage|node-ports)',

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 
 /** In each folder that `gregor migrate` builds. */
 export const MARKER_FILE = 'from-kafka.json'
@@ -6,8 +6,14 @@ export const MARKER_FILE = 'from-kafka.json'
 export const RECORDS_FILE = 'from-kafka.metadata'
 export const KAFKA_METADATA_FOLDER = '__cluster_metadata-0'
 
-/** Gregor's folder beside one of Kafka. */
-export const gregorFolderOf = (kafkaFolder: string): string => `${resolve(kafkaFolder)}-gregor`
+/**
+ * Gregor's directory inside one of Kafka. Kafka does not start if a log dir has a subdirectory that is not named like a
+ * partition. It reads this name as a copy of its metadata log, which it neither loads nor deletes.
+ */
+export const INSIDE_FOLDER = `${KAFKA_METADATA_FOLDER}.gregor-future`
+
+export const folderBeside = (kafkaFolder: string): string => `${resolve(kafkaFolder)}-gregor`
+export const folderInside = (kafkaFolder: string): string => join(resolve(kafkaFolder), INSIDE_FOLDER)
 
 /** A linked segment to which Kafka appends when it runs again. */
 export interface BorrowedSegment {

@@ -1,4 +1,4 @@
-import type { BrokerConfigValues } from '@gregor/config'
+import type { BrokerConfig, BrokerConfigValues } from '@gregor/config'
 
 /** A node of Apache Kafka, as its `server.properties` describes it. */
 export interface KafkaNode {
@@ -7,6 +7,7 @@ export interface KafkaNode {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly values: BrokerConfigValues
+  readonly broker: Pick<BrokerConfig, 'explicit'>
 }
 
 /** The folders that Kafka has used, that of the metadata log first. */

@@ -1,7 +1,6 @@
 import { sizeText } from '@gregor/base'
 import { counted } from './findings.ts'
 import type { KafkaImage } from './kafka/kafka-image.ts'
-import { gregorFolderOf } from './marker.ts'
 import type { KafkaNode } from './node.ts'
 import { isMoving } from './plan/import-partition.ts'
 import { type DirPlan, totalOf } from './plan/plan-files.ts'
@@ -66,7 +65,7 @@ export function planOf(found: {
     },
     folders: dirs.map((dir) => ({
       kafka: dir.path,
-      gregor: gregorFolderOf(dir.path),
+      gregor: dir.target,
       replicas: dir.logs.length,
       linked: totalOf(dir, 'link'),
       copied: totalOf(dir, 'copy')

@@ -223,6 +223,80 @@ describe('folders', () => {
   })
 })
 
+describe('a log dir that is the root of a volume', () => {
+  const inside = '__cluster_metadata-0.gregor-future'
+  const logDirsInUse = () =>
+    settingsAfterMigration({ ...host.node(), cordonedDirs: [], hasVoters: true }).get('log.dirs')
+
+  test("gets Gregor's directory inside, which stays in use after Kafka's files are deleted", async () => {
+    await withLog()
+    await mkdir(host.path('data', 'lost+found'))
+    const { plan, notes } = await host.migrate()
+    expect(plan.folders).toMatchObject([{ gregor: host.path('data', inside), linked: { files: 7 } }])
+    expect(notes).toContain('is the root of a volume')
+    expect(await readdir(host.folder)).toEqual(['data'])
+    await kafkaRuns()
+    expect((await host.migrate()).notes).not.toContain('left behind')
+    for (const name of await readdir(host.path('data')))
+      if (name !== inside) await rm(host.path('data', name), { recursive: true })
+    expect(logDirsInUse()).toBe(host.path('data', inside))
+  })
+
+  const onLinux = process.platform === 'linux' ? test : test.skip
+  onLinux('is recognized behind a symbolic link to another file system', async () => {
+    const volume = await mkdtemp('/dev/shm/gregor-migrate-')
+    try {
+      await symlink(volume, host.path('data'))
+      await withLog()
+      await host.migrate()
+      expect(await readdir(volume)).toContain(inside)
+      expect(await readdir(host.folder)).toEqual(['data'])
+    } finally {
+      await rm(volume, { recursive: true })
+    }
+  })
+
+  test('keeps a directory beside it that the operator or an earlier release has created', async () => {
+    await withLog()
+    await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
+    expect((await host.migrate()).notes).toContain('In a container, that must be a volume too')
+    expect(logDirsInUse()).toBe(host.path('data-gregor'))
+  })
+})
+
+describe('a dry run while Kafka runs', () => {
+  async function running(records: readonly Buffer[]): Promise<void> {
+    await host.kafka([...metadata, ...records], { logs: { t: { segments, leaderEpoch: 6 } }, ended: 'killed' })
+    jest.spyOn(nodeFolderLocks, 'isHeld').mockResolvedValue(true)
+    for (const file of [metadataLog(), inLog(4, '.log')]) await appendFile(file, batchOf(99, 'x').subarray(0, 30))
+  }
+
+  test('prints the plan although batches are half written, and changes nothing', async () => {
+    await running([kafka.partitionChange('t', { isr: [1] })])
+    const before = await folderChecksums(host.folder)
+    const { outcome, plan, notes } = await host.migrate({ isDryRun: true })
+    expect([outcome, plan.metadata.topics, plan.folders[0]!.linked.files]).toEqual(['checked', 1, 7])
+    expect(notes).toMatch(/Kafka is running[^]*Replicas of t-0 are out of sync/)
+    expect(await folderChecksums(host.folder)).toEqual(before)
+  })
+
+  test('lists all obstacles at once', async () => {
+    await running([kafka.config(2, 't', 'remote.storage.enable', 'true')])
+    await writeFile(inLog(0, '.log'), Buffer.from(batchOf(0, 'old')).fill(1, 16, 17))
+    await expect(host.migrate({ isDryRun: true })).rejects.toThrow(/remote storage[^]*message format v1/)
+  })
+
+  test('reads a log again when Kafka has deleted one of its files', async () => {
+    await running([])
+    const open = nodeFileSystem.open.bind(nodeFileSystem)
+    jest.spyOn(nodeFileSystem, 'open').mockImplementation(async (path, mode) => {
+      if (path === inLog(0, '.log')) await rm(path)
+      return open(path, mode)
+    })
+    expect((await host.migrate({ isDryRun: true })).plan.folders[0]!.replicas).toBe(1)
+  })
+})
+
 describe('nothing is changed, and a sentence says why, with', () => {
   const edit = (name: string, text: string) => writeFile(host.path('data', name), text)
   const v1 = Buffer.from(batchOf(0, 'old')).fill(1, 16, 17)

@@ -10,7 +10,7 @@ const [TOPIC, BROKER, METRICS, GROUP] = [2, 4, 16, 32]
 
 async function imported(...records: Buffer[]) {
   await host.kafka(records)
-  const { notes } = await host.migrate()
+  const { notes } = await host.migrate({ broker: { explicit: new Map([['gregor.balance.enable', 'true']]) } })
   return { image: await host.imported(), notes }
 }
 
@@ -214,8 +214,14 @@ describe('configs', () => {
   })
 
   test("name Gregor's log dirs in place of Kafka's", async () => {
-    const { image } = await imported(kafka.config(BROKER, '2', 'cordoned.log.dirs', '/a, /b/'))
-    expect(image.configOverrides(BROKER, '2').get('cordoned.log.dirs')).toBe('/a-gregor,/b-gregor')
+    const { image } = await imported(
+      kafka.config(BROKER, '1', 'cordoned.log.dirs', host.path('data')),
+      kafka.config(BROKER, '2', 'cordoned.log.dirs', '/a, /b/')
+    )
+    expect(['1', '2'].map((id) => image.configOverrides(BROKER, id).get('cordoned.log.dirs'))).toEqual([
+      host.path('data-gregor'),
+      '/a-gregor,/a/__cluster_metadata-0.gregor-future,/b-gregor,/b/__cluster_metadata-0.gregor-future'
+    ])
   })
 
   test('that Gregor lacks are left behind, in one note for all topics and without their values', async () => {
@@ -233,5 +239,20 @@ describe('configs', () => {
     expect(reasons).toMatch(
       /remote\.storage\.enable of a is true: part of the records are in remote storage.*\n.*retention\.ms of b is not valid/
     )
+  })
+})
+
+describe('the balancer', () => {
+  const setting = async () => (await host.imported()).configOverrides(4, '').get('gregor.balance.enable')
+
+  test('starts switched off, so that replicas stay where they were in Kafka', async () => {
+    await host.kafka([])
+    expect((await host.migrate()).notes).toContain('gregor configs set broker default gregor.balance.enable=true')
+    expect(await setting()).toBe('false')
+  })
+
+  test('follows the file if that sets its key', async () => {
+    await imported()
+    expect(await setting()).toBeUndefined()
   })
 })

@@ -18,9 +18,10 @@ import {
   RECOVERY_POINT_FILE,
   syncPath
 } from '@gregor/log'
-import { type BorrowedSegment, gregorFolderOf, type Marker, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
+import { type BorrowedSegment, type Marker, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
 import type { FoundLog } from '../plan/found.ts'
 import type { DirPlan, LogPlan } from '../plan/plan-files.ts'
+import { gregorFolderOf } from './gregor-folder.ts'
 import { LOGS_AT_ONCE } from './read-log-dir.ts'
 import { isNoContent } from './targets.ts'
 

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { LOG_SUFFIX } from '@gregor/log'
-import { gregorFolderOf, KAFKA_METADATA_FOLDER, type Marker, MARKER_FILE } from '../marker.ts'
+import { KAFKA_METADATA_FOLDER, type Marker, MARKER_FILE } from '../marker.ts'
+import { gregorFolderOf } from './gregor-folder.ts'
 
 /** Undefined: `gregor migrate` has not built this folder. */
 export function readMarker(folder: string): Marker | undefined {

@@ -4,14 +4,15 @@ import { encodeMetadataBatch } from '@gregor/metadata'
 import { Findings } from '../findings.ts'
 import type { Origin } from '../marker.ts'
 import type { KafkaNode } from '../node.ts'
-import { checkLogs } from '../plan/check-logs.ts'
+import { checkFormats, checkLogs, noteRunning } from '../plan/check-logs.ts'
 import { importMetadata } from '../plan/import-metadata.ts'
 import { planFiles } from '../plan/plan-files.ts'
 import { MigrationRefused, refuse } from '../refusal.ts'
 import { type Outcome, type Plan, planOf } from '../summary.ts'
 import { buildFolders } from './build.ts'
+import { gregorFolderOf } from './gregor-folder.ts'
 import { kafkaLogEnd } from './markers.ts'
-import { checkStopped, type FoundNode, readNode } from './read-node.ts'
+import { checkStopped, type FoundNode, heldLock, readNode } from './read-node.ts'
 import { canLinkFrom, checkRoom, findEarlierTry, noteSurprises } from './targets.ts'
 
 export interface MigrateOptions {
@@ -31,7 +32,8 @@ export async function migrate(node: KafkaNode, options: MigrateOptions): Promise
 }
 
 async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: MigrateOptions): Promise<Outcome> {
-  await checkStopped(node)
+  const isRunning = isDryRun && (await heldLock(node)) !== undefined
+  if (!isDryRun) await checkStopped(node)
   const earlier = await findEarlierTry(node)
   if (earlier === 'built') return 'already built'
   if (earlier === 'in use') return 'in use'
@@ -40,12 +42,19 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   if (earlier === 'outdated')
     findings.note("Kafka has run since the last try, and Gregor has not. Gregor's folders are built anew")
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
-  const found = await readNode(node, findings)
+  const found = await readNode(node, { isRunning, findings })
   const { image, clusterId } = found
-  const records = importMetadata(image, { clusterId, values: node.values, random, findings })
-  checkLogs(image, node.nodeId, found.dirs, findings)
+  const targets = new Map(found.dirs.map(({ path }) => [path, gregorFolderOf(path)]))
+  const importing = { ...node, explicit: node.broker.explicit, targets }
+  const records = importMetadata(image, { clusterId, node: importing, random, findings })
+  checkFormats(found.dirs, findings)
+  if (isRunning) noteRunning(image, findings)
+  else checkLogs(image, node.nodeId, found.dirs, findings)
   const linkable = []
-  for (const dir of found.dirs) linkable.push({ ...dir, canLink: await canLinkFrom(dir.path, { isDryRun }) })
+  for (const dir of found.dirs) {
+    const canLink = await canLinkFrom(dir.path, { isDryRun, findings })
+    linkable.push({ ...dir, target: targets.get(dir.path)!, canLink })
+  }
   const dirs = planFiles(image, linkable)
   await checkRoom(node, dirs, findings)
   await noteSurprises(dirs, findings)

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
@@ -25,21 +26,21 @@ import {
   batchBytesOf,
   BATCH_OVERHEAD_BYTES
 } from '@gregor/protocol'
-import { KAFKA_METADATA_FOLDER } from '../marker.ts'
-import type { FoundDir, FoundLog } from '../plan/found.ts'
+import { INSIDE_FOLDER, KAFKA_METADATA_FOLDER } from '../marker.ts'
+import type { FoundDir, FoundLog, KafkaState } from '../plan/found.ts'
 import { offsetsOf } from '../plan/plan-files.ts'
 import { refuse, restartKafka } from '../refusal.ts'
-import { readBytes, scanFile } from './scan-file.ts'
+import { readBytes, retryIfDeleted, scanFile } from './scan-file.ts'
 
 /** Partitions that are read or built at the same time. */
 export const LOGS_AT_ONCE = 16
 const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
 
 /** Reads names, sizes and small files of a log dir, and of each segment a few bytes. */
-export async function readLogDir(path: string, { isClean }: { readonly isClean: boolean }): Promise<FoundDir> {
+export async function readLogDir(path: string, state: KafkaState): Promise<FoundDir> {
   const entries = await readdir(path, { withFileTypes: true })
   const names = entries
-    .filter((entry) => !entry.isFile() && entry.name !== KAFKA_METADATA_FOLDER)
+    .filter((entry) => !entry.isFile() && entry.name !== KAFKA_METADATA_FOLDER && entry.name !== INSIDE_FOLDER)
     .map(({ name }) => name)
   const [recoveryPoints, highWatermarks, starts, cleaned] = await Promise.all(
     [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, LOG_START_FILE, CLEANER_OFFSET_FILE].map((name) =>
@@ -50,12 +51,19 @@ export async function readLogDir(path: string, { isClean }: { readonly isClean: 
   await forEachBounded(names, LOGS_AT_ONCE, async (name) => {
     const place = parsePartitionFolder(name)
     if (place === undefined) return
+    const folder = join(path, name)
+    const isDeleted = (): boolean => state === 'running' && !existsSync(folder)
+    const log = await retryIfDeleted(state, async () => (isDeleted() ? undefined : readLog(folder, state)))
+    if (log === undefined) return
+    const highWatermark = highWatermarks!.get(name) ?? 0
     logs.push({
       name,
       ...place,
-      ...(await readLog(join(path, name), isClean)),
+      ...log,
+      // The plan of a dry run assumes that Kafka will shut down cleanly.
+      ...(state === 'running' && { endOffset: highWatermark }),
       recoveryPoint: recoveryPoints!.get(name) ?? 0,
-      highWatermark: highWatermarks!.get(name) ?? 0,
+      highWatermark,
       logStartOffset: starts!.get(name),
       cleanedOffset: cleaned!.get(name)
     })
@@ -80,36 +88,33 @@ async function readCheckpoint(path: string): Promise<ReadonlyMap<string, number>
 
 async function readLog(
   folder: string,
-  isClean: boolean
-): Promise<Pick<FoundLog, 'topicId' | 'files' | 'leaderEpoch' | 'endOffset'>> {
+  state: KafkaState
+): Promise<Pick<FoundLog, 'topicId' | 'magic' | 'files' | 'leaderEpoch' | 'endOffset'>> {
   const names = (await readdir(folder)).toSorted()
   const files = new Map(
     await Promise.all(names.map(async (name) => [name, (await stat(join(folder, name))).size] as const))
   )
   const bases = offsetsOf({ files }, LOG_SUFFIX)
+  let magic: number = MAGIC_V2
   for (const base of bases) {
     const name = offsetFileName(base, LOG_SUFFIX)
-    if (files.get(name)! > 0) await checkFormat(join(folder, name))
+    if (files.get(name)! > 0) magic = Math.min(magic, await formatOf(join(folder, name)))
   }
   const epochs = parseEpochCheckpoint((await readText(join(folder, LEADER_EPOCH_FILE))) ?? '')
   return {
     topicId: parsePartitionMetadata((await readText(join(folder, PARTITION_METADATA_FILE))) ?? ''),
     files,
     leaderEpoch: epochs?.at(-1)?.epoch ?? -1,
-    endOffset: isClean ? await findEnd(folder, bases.at(-1), files) : undefined
+    magic,
+    endOffset: state === 'stopped' ? await findEnd(folder, bases.at(-1), files) : undefined
   }
 }
 
 /** Formats have only become newer within a log, so the first batch of a segment tells. */
-async function checkFormat(path: string): Promise<void> {
+async function formatOf(path: string): Promise<number> {
   const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
-  const magic = magicOf(header)
   // A preallocated segment begins with zeros.
-  if (magic >= MAGIC_V2 || batchBytesOf(header) === BATCH_OVERHEAD_BYTES) return
-  refuse(
-    `${path} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
-      'Delete the old records in Kafka, or copy the topic, which writes them in the present format'
-  )
+  return batchBytesOf(header) === BATCH_OVERHEAD_BYTES ? MAGIC_V2 : magicOf(header)
 }
 
 /** The offset behind the last batch, read from the last entry of the index on. */

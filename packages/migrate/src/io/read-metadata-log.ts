@@ -6,6 +6,7 @@ import { readBatchHeader } from '@gregor/protocol'
 import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { MetadataReplay } from '../kafka/replay.ts'
 import { KAFKA_METADATA_FOLDER } from '../marker.ts'
+import type { KafkaState } from '../plan/found.ts'
 import { MigrationRefused, refuse, restartKafka } from '../refusal.ts'
 import { scanFile } from './scan-file.ts'
 
@@ -19,15 +20,15 @@ export interface KafkaMetadata {
 
 const snapshotName = /^(\d{20})-(\d{10})\.checkpoint$/
 
-/** Reads the newest snapshot and the log behind it. Refuses whatever is torn or missing: it may be anything. */
-export async function readMetadataLog(metadataDir: string): Promise<KafkaMetadata> {
+/** Reads the newest snapshot and the log behind it. Refuses whatever is torn or missing: it may be anything. Only a running Kafka may be in the middle of its last batch. */
+export async function readMetadataLog(metadataDir: string, state: KafkaState): Promise<KafkaMetadata> {
   const folder = join(metadataDir, KAFKA_METADATA_FOLDER)
   const names = (await readdir(folder)).toSorted()
   const replay = new MetadataReplay()
   const [snapshot, end = 0, epoch = 0] =
     snapshotName.exec(names.findLast((name) => snapshotName.test(name)) ?? '') ?? []
   if (snapshot !== undefined) {
-    await readFile(join(folder, snapshot), (buffer, at) => replay.batch(buffer, at))
+    await readFile(join(folder, snapshot), { mayBeTorn: false }, (buffer, at) => replay.batch(buffer, at))
     if (!replay.hasSeenFooter) damaged(`${join(folder, snapshot)} lacks its end`)
   }
   let position = { epoch: Number(epoch), endOffset: Number(end) }
@@ -35,7 +36,8 @@ export async function readMetadataLog(metadataDir: string): Promise<KafkaMetadat
   const bases = names.flatMap((name) => parseOffsetFileName(name, LOG_SUFFIX) ?? [])
   for (const base of bases.filter((_, index) => (bases[index + 1] ?? Infinity) > Number(end))) {
     const path = join(folder, offsetFileName(base, LOG_SUFFIX))
-    await readFile(path, (buffer, at) => {
+    const mayBeTorn = state === 'running' && base === bases.at(-1)
+    await readFile(path, { mayBeTorn }, (buffer, at) => {
       const { baseOffset, lastOffset, leaderEpoch, maxTimestamp } = readBatchHeader(buffer, at)
       lastWrite = { path, timestampMs: maxTimestamp }
       if (lastOffset < position.endOffset) return
@@ -49,7 +51,11 @@ export async function readMetadataLog(metadataDir: string): Promise<KafkaMetadat
   return { image: replay.image, position, lastWrite }
 }
 
-async function readFile(path: string, onBatch: (buffer: Buffer, at: number) => void): Promise<void> {
+async function readFile(
+  path: string,
+  { mayBeTorn }: { readonly mayBeTorn: boolean },
+  onBatch: (buffer: Buffer, at: number) => void
+): Promise<void> {
   const tornAt = await scanFile(path, 0, (buffer, at) => {
     try {
       onBatch(buffer, at)
@@ -58,7 +64,7 @@ async function readFile(path: string, onBatch: (buffer: Buffer, at: number) => v
       damaged(`${path} has a record that cannot be read (${asError(error).message})`)
     }
   })
-  if (tornAt !== undefined) damaged(`${path} has no valid batch at byte ${tornAt}`)
+  if (tornAt !== undefined && !mayBeTorn) damaged(`${path} has no valid batch at byte ${tornAt}`)
 }
 
 function damaged(how: string): never {

@@ -7,32 +7,42 @@ import { kafkaIncarnationId } from '@gregor/metadata'
 import type { Findings } from '../findings.ts'
 import { KAFKA_METADATA_FOLDER, type Origin } from '../marker.ts'
 import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
-import type { FoundDir } from '../plan/found.ts'
+import type { FoundDir, KafkaState } from '../plan/found.ts'
 import { refuse, restartKafka } from '../refusal.ts'
 import { readLogDir, readText } from './read-log-dir.ts'
 import { type KafkaMetadata, readMetadataLog } from './read-metadata-log.ts'
+import { retryIfDeleted } from './scan-file.ts'
 
-/** What a stopped node of Kafka has left. */
+/** What the directories of a Kafka node hold. */
 export interface FoundNode extends KafkaMetadata {
+  readonly state: KafkaState
   readonly clusterId: string
   readonly run: Origin['run']
   readonly dirs: readonly FoundDir[]
 }
 
-/** Refuses while Kafka has its lock on one of the folders. */
-export async function checkStopped(node: KafkaNode): Promise<void> {
+/** The lock file that a running Kafka holds, if any. */
+export async function heldLock(node: KafkaNode): Promise<string | undefined> {
   for (const folder of kafkaFoldersOf(node)) {
     const lock = join(folder, LOCK_FILE)
-    if (existsSync(lock) && (await nodeFolderLocks.isHeld(lock))) {
-      refuse(
-        `Kafka is still running: a process has locked ${lock}. Stop all nodes of the cluster, wait until they have ended, and try again`
-      )
-    }
+    if (existsSync(lock) && (await nodeFolderLocks.isHeld(lock))) return lock
   }
+  return undefined
+}
+
+export async function checkStopped(node: KafkaNode): Promise<void> {
+  const lock = await heldLock(node)
+  if (lock === undefined) return
+  refuse(
+    `Kafka is still running: a process has locked ${lock}. Stop all nodes of the cluster, wait until they have ended, and try again. Only --dry-run works while Kafka runs`
+  )
 }
 
 /** Reads the folders of a node. Nothing in them is opened for writing. */
-export async function readNode(node: KafkaNode, findings: Findings): Promise<FoundNode> {
+export async function readNode(
+  node: KafkaNode,
+  { isRunning, findings }: { readonly isRunning: boolean; readonly findings: Findings }
+): Promise<FoundNode> {
   const folders = kafkaFoldersOf(node)
   const clusters = new Set<string>()
   for (const folder of folders) clusters.add(await clusterOf(folder, node))
@@ -48,17 +58,16 @@ export async function readNode(node: KafkaNode, findings: Findings): Promise<Fou
   const logDirs = node.roles.broker ? node.logDirs : []
   const markers = await Promise.all(logDirs.map((dir) => readText(join(dir, CLEAN_SHUTDOWN_FILE))))
   const isClean = node.roles.broker ? !markers.includes(undefined) : !existsSync(join(node.metadataDir, LOCK_FILE))
-  const metadata = await readMetadataLog(node.metadataDir)
-  if (!isClean) await checkKilled(node, metadata, findings)
+  const state = isRunning ? 'running' : isClean ? 'stopped' : 'killed'
+  const metadata = await retryIfDeleted(state, () => readMetadataLog(node.metadataDir, state))
+  if (state === 'killed') await checkKilled(node, metadata, findings)
   const run = node.roles.broker
-    ? lastRun(node, metadata, isClean ? markers.map((text) => parseCleanShutdown(text!)) : undefined)
+    ? lastRun(node, metadata, state === 'stopped' ? markers.map((text) => parseCleanShutdown(text!)) : undefined)
     : undefined
   const dirs = await Promise.all(
-    folders.map(async (path) =>
-      logDirs.includes(path) ? readLogDir(path, { isClean }) : { path, logs: [], leftovers: [] }
-    )
+    folders.map(async (path) => (logDirs.includes(path) ? readLogDir(path, state) : { path, logs: [], leftovers: [] }))
   )
-  return { ...metadata, clusterId: [...clusters][0]!, run, dirs }
+  return { ...metadata, state, clusterId: [...clusters][0]!, run, dirs }
 }
 
 async function clusterOf(folder: string, { nodeId }: KafkaNode): Promise<string> {

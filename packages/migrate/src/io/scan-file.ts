@@ -1,5 +1,6 @@
 import { nodeFileSystem, scanBatches } from '@gregor/log'
 import { hasValidCrc } from '@gregor/protocol'
+import type { KafkaState } from '../plan/found.ts'
 
 /** Visits the batches of a file from a position on. Resolves with the position of the first one that is not valid, if any. */
 export async function scanFile(
@@ -31,4 +32,19 @@ export async function readBytes(path: string, position: number, length: number):
     await file.close()
   }
   return bytes
+}
+
+const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT'
+
+const READ_ATTEMPTS = 5
+
+/** A running Kafka deletes and renames files between the listing of a directory and their reading. */
+export async function retryIfDeleted<Result>(state: KafkaState, read: () => Promise<Result>): Promise<Result> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read()
+    } catch (error) {
+      if (state !== 'running' || !isMissing(error) || attempt === READ_ATTEMPTS) throw error
+    }
+  }
 }

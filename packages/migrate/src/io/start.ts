@@ -5,14 +5,8 @@ import { dirname, join } from 'node:path'
 import type { Logger } from '@gregor/base'
 import { LOG_SUFFIX, makeOwnCopy, offsetFileName } from '@gregor/log'
 import { baseOffsetOf } from '@gregor/protocol'
-import {
-  type BorrowedSegment,
-  gregorFolderOf,
-  KAFKA_METADATA_FOLDER,
-  MARKER_FILE,
-  type Origin,
-  RECORDS_FILE
-} from '../marker.ts'
+import { type BorrowedSegment, KAFKA_METADATA_FOLDER, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
+import { gregorFolderOf } from './gregor-folder.ts'
 import { hasRun, isAddedLater, kafkaLogEnd, readMarker } from './markers.ts'
 import { readBytes } from './scan-file.ts'
 

@@ -1,13 +1,14 @@
 import { constants, existsSync } from 'node:fs'
 import { access, link, readdir, rm, stat } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { groupBy, sizeText } from '@gregor/base'
 import { nodeFileSystem } from '@gregor/log'
 import type { Findings } from '../findings.ts'
-import { gregorFolderOf, MARKER_FILE } from '../marker.ts'
+import { folderBeside, MARKER_FILE } from '../marker.ts'
 import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
 import { type DirPlan, totalOf } from '../plan/plan-files.ts'
 import { refuse } from '../refusal.ts'
+import { gregorFolderOf, isVolumeRoot } from './gregor-folder.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
 /** What an empty folder of Gregor may have: from the file system, from locks, and from the write of a marker. */
@@ -53,10 +54,13 @@ function nearestFolder(kafkaFolder: string): string {
  * Checks that Gregor's folder can be built, and finds out whether hard links reach it. Only a try tells of two mounts of one file
  * system, which a dry run does not make.
  */
-export async function canLinkFrom(kafkaFolder: string, { isDryRun }: { readonly isDryRun: boolean }): Promise<boolean> {
+export async function canLinkFrom(
+  kafkaFolder: string,
+  { isDryRun, findings }: { readonly isDryRun: boolean; readonly findings: Findings }
+): Promise<boolean> {
   const near = nearestFolder(kafkaFolder)
   await access(near, constants.W_OK).catch(() =>
-    refuse(
+    findings.obstacle(
       `This user cannot write to ${near}. Create ${gregorFolderOf(kafkaFolder)} as an empty folder of the user who runs Kafka, and try again as that user`
     )
   )
@@ -89,7 +93,7 @@ export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], find
     if (free < needed) {
       findings.obstacle(
         `There is no room for ${names}: ${sizeText(needed)} of free space are needed, but the disk has ${sizeText(free)}. ` +
-          'Make room, or let that name be a symbolic link to an empty folder on another disk'
+          `Free some space, or make ${folderBeside(folders[0]!)} a symbolic link to an empty directory on another disk`
       )
     } else if (takesRecords && free - needed < reserved) {
       findings.note(
@@ -102,7 +106,16 @@ export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], find
 
 /** Says what will be slow or surprising. */
 export async function noteSurprises(plans: readonly DirPlan[], findings: Findings): Promise<void> {
-  for (const { path, canLink, logs } of plans) {
+  for (const { path, target, canLink, logs } of plans) {
+    if (target !== folderBeside(path)) {
+      findings.note(
+        `${path} is the root of a volume, so Gregor's data is in ${target}, which Kafka ignores. Keep that directory when you delete Kafka's files`
+      )
+    } else if (isVolumeRoot(resolve(path))) {
+      findings.note(
+        `${path} is the root of a volume, but Gregor's data is outside it, because ${target} exists. In a container, that must be a volume too`
+      )
+    }
     if (!canLink && logs.length > 0) {
       findings.note(
         `Hard links do not reach from ${path} to ${gregorFolderOf(path)}, which is on another file system or mount. All records are copied, which takes time`

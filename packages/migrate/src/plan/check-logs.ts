@@ -1,5 +1,6 @@
 import { groupBy } from '@gregor/base'
 import { LOG_SUFFIX, SWAP_SUFFIX } from '@gregor/log'
+import { MAGIC_V2 } from '@gregor/protocol'
 import { type Findings, someOf } from '../findings.ts'
 import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { restartKafka } from '../refusal.ts'
@@ -40,6 +41,28 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
     findings.note(
       `Folders of deleted topics, stray copies and unfinished moves between log dirs are left behind: ${someOf(leftovers)}`
     )
+}
+
+export function checkFormats(dirs: readonly FoundDir[], findings: Findings): void {
+  const old = dirs.flatMap(({ logs }) => logs).filter(({ magic }) => magic < MAGIC_V2)
+  for (const [magic, logs] of groupBy(old, (log) => log.magic)) {
+    findings.obstacle(
+      `The log of ${someOf(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
+        'Delete the old records in Kafka, or copy the topic, which writes them in the present format'
+    )
+  }
+}
+
+/** Replaces `checkLogs` while Kafka runs, because logs and metadata then change between two reads. */
+export function noteRunning({ topics }: KafkaImage, findings: Findings): void {
+  findings.note(
+    'Kafka is running, so the figures will change. The logs are compared with the metadata only after Kafka has stopped'
+  )
+  const underReplicated = [...topics.values()].flatMap(({ name, partitions }) =>
+    partitions.flatMap(({ replicas, isr }, index) => (isr.length < replicas.length ? `${name}-${index}` : []))
+  )
+  if (underReplicated.length > 0)
+    findings.note(`Replicas of ${someOf(underReplicated)} are out of sync. Let them catch up before you stop Kafka`)
 }
 
 /** The partitions for which a broker may be elected. */

@@ -1,3 +1,6 @@
+/** Only a dry run reads the files of a Kafka that is running. */
+export type KafkaState = 'stopped' | 'killed' | 'running'
+
 /** A partition's folder in a log dir of Kafka. */
 export interface FoundLog {
   /** `topic-partition` */
@@ -10,8 +13,10 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch that it has seen; -1 = none. */
   readonly leaderEpoch: number
-  /** Undefined: Kafka was killed, and the last segment may be torn. */
+  /** Undefined: Kafka was killed, and the last segment may be torn. While Kafka runs, the high watermark. */
   readonly endOffset: number | undefined
+  /** The oldest message format among its segments. */
+  readonly magic: number
   /** From the checkpoints of the log dir. */
   readonly recoveryPoint: number
   readonly highWatermark: number

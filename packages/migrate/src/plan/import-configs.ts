@@ -16,8 +16,17 @@ import {
 } from '@gregor/config'
 import type { ConfigRecord } from '@gregor/metadata'
 import { type Findings, someOf } from '../findings.ts'
-import type { KafkaConfigs, KafkaImage } from '../kafka/kafka-image.ts'
-import { gregorFolderOf } from '../marker.ts'
+import { configKey, type KafkaConfigs, type KafkaImage } from '../kafka/kafka-image.ts'
+import { folderBeside, folderInside } from '../marker.ts'
+import type { KafkaNode } from '../node.ts'
+
+/** The node that converts the metadata. Its settings limit those of groups. */
+export interface ImportingNode extends Pick<KafkaNode, 'nodeId' | 'values'> {
+  /** The keys that its file sets. */
+  readonly explicit: ReadonlyMap<string, string>
+  /** Gregor's directories, by those of Kafka. */
+  readonly targets: ReadonlyMap<string, string>
+}
 
 interface Scope {
   readonly noun: string
@@ -44,12 +53,12 @@ type Verdict =
  * The configs that were set while Kafka ran. Those for what Gregor lacks are left behind. A value that Gregor refuses is an
  * obstacle, because the default in its place might delete records.
  */
-export function importConfigs(image: KafkaImage, broker: BrokerConfigValues, findings: Findings): ConfigRecord[] {
-  const records: ConfigRecord[] = []
+export function importConfigs(image: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
+  const records = keepPlacement(image, node, findings)
   const others: { readonly isObstacle: boolean; readonly owner: string; readonly sentence: string }[] = []
   for (const resource of image.configs.values()) {
     for (const [key, text] of resource.values) {
-      const verdict = judge(resource, { name: key, text }, broker)
+      const verdict = judge(resource, { name: key, text }, node)
       if (verdict.type === 'kept') {
         records.push({
           type: 'config',
@@ -77,9 +86,9 @@ const tiered =
   'Copy the records to a topic without tiered storage and delete this one, or move with MirrorMaker 2'
 
 function judge(
-  { type }: KafkaConfigs,
+  { type, name: owner }: KafkaConfigs,
   { name, text }: { readonly name: string; readonly text: string },
-  broker: BrokerConfigValues
+  node: ImportingNode
 ): Verdict {
   if (name === 'remote.storage.enable' && text.trim().toLowerCase() === 'true') return { type: 'obstacle', why: tiered }
   const scope = scopes[type]
@@ -93,12 +102,35 @@ function judge(
       key.ignored === true ? 'it has no effect in Gregor' : 'Gregor reads it only from the file. Set it there'
     return { type: 'left', why: `is left behind: ${advice}` }
   }
-  const checked = scope.check(new Map([[name, name === 'cordoned.log.dirs' ? movedDirs(text) : text]]), broker)
+  const checked = scope.check(
+    new Map([[name, name === 'cordoned.log.dirs' ? movedDirs(text, owner, node) : text]]),
+    node.values
+  )
   if (checked.ok) return { type: 'kept', value: checked.value.values.get(name) ?? text }
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }
 
-function movedDirs(list: string): string {
+/** Only a broker knows which of its log dirs are roots of volumes, so the list of another broker names both places. */
+function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
+  const moved = (dir: string): string | string[] =>
+    (broker === String(nodeId) ? targets.get(dir) : undefined) ?? [folderBeside(dir), folderInside(dir)]
   const dirs = list.split(',').map((dir) => dir.trim())
-  return dirs.map((dir) => (dir === '' || dir === '*' ? dir : gregorFolderOf(dir))).join()
+  return dirs.flatMap((dir) => (dir === '' || dir === '*' ? dir : moved(dir))).join()
+}
+
+const BALANCE_KEY = 'gregor.balance.enable'
+
+/**
+ * Kafka never moves replicas by itself, and does not record which ones an operator has placed. So the balancer starts
+ * switched off, unless the operator has set its key.
+ */
+function keepPlacement({ brokers, configs }: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
+  const defaults = configs.get(configKey(ConfigResourceType.broker, ''))?.values
+  if (brokers.size < 2 || node.explicit.has(BALANCE_KEY) || defaults?.has(BALANCE_KEY) === true) return []
+  findings.note(
+    `Replicas stay where they are, because the balancer starts switched off. To switch it on: gregor configs set broker default ${BALANCE_KEY}=true`
+  )
+  return [
+    { type: 'config', resourceType: ConfigResourceType.broker, resourceName: '', key: BALANCE_KEY, value: 'false' }
+  ]
 }

@@ -1,5 +1,4 @@
 import { BrokerEpoch, BrokerId, PartitionIndex, type Random, TopicId } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
 import {
   kafkaIncarnationId,
   type MetadataRecord,
@@ -11,14 +10,13 @@ import {
 } from '@gregor/metadata'
 import { type Findings, someOf } from '../findings.ts'
 import type { KafkaBroker, KafkaImage, KafkaTopic } from '../kafka/kafka-image.ts'
-import { importConfigs } from './import-configs.ts'
+import { importConfigs, type ImportingNode } from './import-configs.ts'
 import { importFeatures } from './import-features.ts'
 import { completeReplicas, importPartition } from './import-partition.ts'
 
 export interface ImportOptions {
   readonly clusterId: string
-  /** The settings of this node, which limit those of groups. */
-  readonly values: BrokerConfigValues
+  readonly node: ImportingNode
   readonly random: Random
   readonly findings: Findings
 }
@@ -26,7 +24,7 @@ export interface ImportOptions {
 /** Kafka's metadata as the first snapshot of a Gregor cluster. */
 export function importMetadata(
   image: KafkaImage,
-  { clusterId, values, random, findings }: ImportOptions
+  { clusterId, node, random, findings }: ImportOptions
 ): MetadataRecord[] {
   noteWhatIsDown(image, findings)
   return [
@@ -34,7 +32,7 @@ export function importMetadata(
     ...importFeatures(image, findings),
     ...Array.from(image.brokers.values(), importBroker),
     ...[...image.topics.values()].flatMap(importTopic),
-    ...importConfigs(image, values, findings),
+    ...importConfigs(image, node, findings),
     ...importAccess(image, random, findings),
     { type: 'producerIds', nextProducerId: image.nextProducerId }
   ]

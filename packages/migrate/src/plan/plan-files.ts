@@ -27,6 +27,8 @@ export interface LogPlan {
 
 export interface DirPlan {
   readonly path: string
+  /** Gregor's directory. */
+  readonly target: string
   readonly canLink: boolean
   readonly logs: readonly LogPlan[]
 }
@@ -39,7 +41,10 @@ const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX
  * Decides for each file whether it is linked, copied or left behind. Gregor copies a linked file before it changes it. Kafka does
  * not, so a file is linked only if Kafka will not change its bytes when it runs again.
  */
-export function planFiles(image: KafkaImage, dirs: readonly (FoundDir & { readonly canLink: boolean })[]): DirPlan[] {
+export function planFiles(
+  image: KafkaImage,
+  dirs: readonly (FoundDir & Pick<DirPlan, 'target' | 'canLink'>)[]
+): DirPlan[] {
   const settledOffset = ({ topicId, partition, highWatermark, recoveryPoint, endOffset }: FoundLog): number => {
     // Kafka truncates a follower above the high watermark, and after a kill it rewrites indexes from the recovery point on.
     const isAlone = image.topics.get(topicId!)?.partitions[partition]?.replicas.length === 1
@@ -50,8 +55,9 @@ export function planFiles(image: KafkaImage, dirs: readonly (FoundDir & { readon
     logs.filter((log) => canLink && settledOffset(log) === log.endOffset)
   )
   const borrowing = tooLargeToCopy(complete)
-  return written.map(({ path, canLink, logs }) => ({
+  return written.map(({ path, target, canLink, logs }) => ({
     path,
+    target,
     canLink,
     logs: logs.map((log) => planLog(log, { linksUpTo: canLink ? settledOffset(log) : -1, borrows: borrowing.has(log) }))
   }))

@@ -27,7 +27,7 @@ export class Host {
   node(changes: Partial<KafkaNode> = {}): KafkaNode {
     const roles = { broker: true, controller: true }
     const folders = { logDirs: [this.path('data')], metadataDir: this.path('data') }
-    return { nodeId: 1, roles, ...folders, values: defaultBrokerConfig, ...changes }
+    return { nodeId: 1, roles, ...folders, values: defaultBrokerConfig, broker: { explicit: new Map() }, ...changes }
   }
 
   /** Brokers 1 to 3 are registered before `metadata`. */
