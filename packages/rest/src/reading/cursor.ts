@@ -15,6 +15,8 @@ export class Cursor implements FetchPosition {
   readonly end: number
   /** Of the next record for the client. */
   offset: number
+  /** When the records that it holds arrived, by the monotonic clock. */
+  filledAtMs = 0
   #fetched: Pick<FetchedPartition, 'records' | 'nextOffset'> | undefined
   #nextBatch = 0
   #open: (ReturnType<typeof openBatch> & { readonly header: BatchHeader }) | undefined
@@ -38,8 +40,9 @@ export class Cursor implements FetchPosition {
     return (this.#fetched?.records.bytes.length ?? 0) + (this.#open?.bytes ?? 0)
   }
 
-  fill(fetched: Pick<FetchedPartition, 'records' | 'nextOffset'>): void {
+  fill(fetched: Pick<FetchedPartition, 'records' | 'nextOffset'>, nowMs: number): void {
     if (fetched.nextOffset > this.offset) this.#fetched = fetched
+    this.filledAtMs = nowMs
   }
 
   forget(): void {

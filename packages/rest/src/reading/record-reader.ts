@@ -17,6 +17,8 @@ const fetchWaitMs = 1000
 const fetchBytesMax = 512 << 10
 /** A leader that hangs answers with no error, so leaders are also looked up by the clock. */
 const leadersAgeMsMax = 1000
+/** Older records are fetched again before they are delivered: compaction, retention or DeleteRecords may have erased them. */
+const fetchedAgeMsMax = 1000
 /** The most work in one turn of the event loop. */
 const slice = { records: 500, bytes: 256 << 10, steps: 10_000 }
 
@@ -52,6 +54,8 @@ export class RecordReader {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersAtMs = -Infinity
   #failure: unknown
+  /** The last call only passed over records before a position. Fetching again would restart that work. */
+  #isSkipping = false
   #wake = (): void => {}
 
   constructor(context: Context, options: ReaderOptions) {
@@ -108,8 +112,10 @@ export class RecordReader {
     await nextTurn(this.#context.node)
     await this.#findLeaders()
     if (this.#failure === undefined && !wait.signal.aborted) {
+      // Without this wait, a client that polls rarely and briefly might never get records.
+      const waitMs = this.#forgetStale() ? Infinity : wait.waitMs
       this.#startFetches()
-      if (this.#filled().length === 0) await this.#sleep(Math.min(wait.waitMs, leadersAgeMsMax), wait.signal)
+      if (this.#filled().length === 0) await this.#sleep(Math.min(waitMs, leadersAgeMsMax), wait.signal)
     }
     const failure = this.#failure
     this.#failure = undefined
@@ -137,7 +143,24 @@ export class RecordReader {
     } finally {
       this.#countMemory()
     }
+    this.#isSkipping = records.length === 0 && stepsLeft < 0
     return records
+  }
+
+  /** Returns whether any records were dropped. */
+  #forgetStale(): boolean {
+    if (this.#isSkipping) return false
+    const nowMs = this.#context.session.clock.monotonicMs()
+    const stale = this.#filled().filter(({ filledAtMs }) => nowMs - filledAtMs > fetchedAgeMsMax)
+    for (const cursor of stale) cursor.forget()
+    // A slow client would otherwise only ever get the first partition.
+    if (stale.length > 0) this.#moveToEnd(stale[0]!)
+    return stale.length > 0
+  }
+
+  #moveToEnd(cursor: Cursor): void {
+    this.#cursors.delete(partitionText(cursor))
+    this.#cursors.set(partitionText(cursor), cursor)
   }
 
   #filled(): Cursor[] {
@@ -215,10 +238,8 @@ export class RecordReader {
 
   #accept(answer: FetchedPartition): void {
     const cursor = this.#cursorAwaiting(answer)
-    cursor?.fill(answer)
-    if (cursor?.isFilled !== true) return
-    this.#cursors.delete(partitionText(cursor))
-    this.#cursors.set(partitionText(cursor), cursor)
+    cursor?.fill(answer, this.#context.session.clock.monotonicMs())
+    if (cursor?.isFilled === true) this.#moveToEnd(cursor)
   }
 
   async #moveIntoRange({ cluster }: OpenSession, answer: FetchedPartition): Promise<void> {

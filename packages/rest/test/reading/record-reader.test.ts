@@ -43,12 +43,14 @@ function reading(record: Partial<NewRecord> = {}) {
   })
   reader.seek(leaders.map((_, partition) => ({ topic: 't', partition, offset: 0 })))
   const take = async (records: number) => {
+    let isWaiting = true
     const waited = settled()
       .then(() => settled())
-      .then(() => time.advance(1000))
-    return (await Promise.all([reader.next({ waitMs: 1000, signal: request.signal }, { records }), waited]))[0]
+      .then(() => isWaiting && time.advance(1000))
+    const next = reader.next({ waitMs: 1000, signal: request.signal }, { records }).finally(() => (isWaiting = false))
+    return (await Promise.all([next, waited]))[0]
   }
-  return { reader, leaders, fetches, take }
+  return { reader, leaders, fetches, take, time, signal: request.signal }
 }
 
 test('each record comes once and in order, whatever happens to fetches, leaders and memory', async () => {
@@ -85,6 +87,23 @@ test('a silent leader delays no other, and a leader is asked again only when its
   fetches.find(({ broker }) => broker === 2)!.answer()
   for (const offset of [0, 1, 2]) expect(await take(1)).toMatchObject([{ partition: 1, offset }])
   expect(fetches).toHaveLength(2)
+})
+
+test('records that were fetched over a second ago are fetched again, so that erased values are not delivered', async () => {
+  const record = { value: Buffer.from('secret') }
+  const { reader, fetches, take, time, signal } = reading(record)
+  await take(1)
+  fetches.splice(0, 1)[0]!.answer()
+  expect(await take(1)).toMatchObject([{ partition: 0, offset: 0, value: Buffer.from('secret') }])
+  record.value = Buffer.from('erased')
+  time.advance(1001)
+  const next = reader.next({ waitMs: 0, signal }, { records: 5 })
+  while (!fetches.some(({ broker }) => broker === 1)) await settled()
+  fetches.find(({ broker }) => broker === 1)!.answer()
+  expect((await next).map(({ partition, offset, value }) => `${partition}@${offset} ${String(value)}`)).toEqual([
+    ...[0, 1, 2, 3].map((offset) => `2@${offset} erased`),
+    '0@1 erased'
+  ])
 })
 
 test('a lost right ends the reading', async () => {
