@@ -128,6 +128,12 @@ export function startAtFiles(state: LogState): void {
   if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
 }
 
+/** Drops what memory holds of the closed segments up to `last`. Reads must not return records that the files have lost. */
+export function uncacheThrough(state: LogState, services: LogServices, last: Segment): void {
+  state.tail.dropThrough(last)
+  services.cacheBudget.account(state.tail)
+}
+
 /** Index of the segment that holds `offset`, or of the first one when it is before all. */
 export function segmentIndexOf(state: LogState, offset: Offset): number {
   let low = 0

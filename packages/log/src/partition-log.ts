@@ -1,6 +1,14 @@
 import { basename, dirname } from 'node:path'
-import { invariant, type LeaderEpoch, Offset, type ProducerEpoch, type ProducerId, type Result } from '@gregor/base'
-import { BATCH_HEADER_BYTES, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
+import {
+  err,
+  invariant,
+  type LeaderEpoch,
+  Offset,
+  type ProducerEpoch,
+  type ProducerId,
+  type Result
+} from '@gregor/base'
+import { BATCH_HEADER_BYTES, ErrorCode, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
 import { appendAsFollower, appendAsLeader } from './append/append-batches.ts'
 import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
@@ -9,7 +17,7 @@ import { flushBeforeClose, flushLog, isJournalable, writeBehind } from './flush/
 import type { Flushable, FlushScheduler } from './flush/flush-scheduler.ts'
 import { saveEpochs } from './flush/save-log.ts'
 import type { Journal } from './journal/journal.ts'
-import { isTiered, type LogConfig } from './log-config.ts'
+import { isCompacted, isTiered, type LogConfig } from './log-config.ts'
 import { LogFiles } from './log-files.ts'
 import {
   activeSegment,
@@ -24,6 +32,7 @@ import {
   withStableFiles
 } from './log-state.ts'
 import { LogCopy } from './move/copy-log.ts'
+import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
 import { producedBatch } from './producers/track-producer.ts'
 import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
@@ -85,6 +94,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   readonly #files: LogFiles
   /** Undefined until there is something to compact, as in most logs. */
   #compaction: LogCompaction | undefined
+  /** The log has an entry in the cleaner's checkpoint, so a start after a crash does not take gaps for damage. */
+  #hasSavedGaps: boolean
   #listener: ((log: PartitionLog, progress: LogProgress) => void) | undefined
   #announcedOffset: Offset
   #savedStartOffset: Offset
@@ -102,6 +113,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#files = new LogFiles(state, services, this)
     this.#announcedOffset = state.flushedOffset
     this.#savedStartOffset = state.logStartOffset
+    this.#hasSavedGaps = cleanedOffset !== undefined
     if (cleanedOffset !== undefined) this.#compaction = this.#createCompaction(cleanedOffset)
   }
 
@@ -181,9 +193,22 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return appended
   }
 
-  appendAsFollower(records: Buffer): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
+  get mayHaveGaps(): boolean {
+    return this.#compaction !== undefined || isCompacted(this.#state.config)
+  }
+
+  appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
     const before = this.#state.logEndOffset
-    const appended = appendAsFollower(this.#state, this.#services, records)
+    const allowsGaps = gapsFrom === undefined ? this.mayHaveGaps : gapsFrom <= before
+    if (allowsGaps && !this.#hasSavedGaps && firstGap(records, before) !== undefined) {
+      // A failure takes the log dir offline, which reports it.
+      this.#saveGaps().catch(() => undefined)
+      if (!isCompacted(this.#state.config)) {
+        const message = `${logName(this.#state)} is still saving that its offsets have gaps`
+        return err({ code: ErrorCode.OFFSET_NOT_AVAILABLE, message })
+      }
+    }
+    const appended = appendAsFollower(this.#state, this.#services, records, allowsGaps)
     if (this.#state.logEndOffset > before) this.#host.flusher.enqueue(this)
     return appended
   }
@@ -200,11 +225,44 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async read(from: Offset, options: ReadOptions): Promise<LogRead> {
     try {
-      return await withStableFiles(this.#state, () => this.#readStable(from, options))
+      const read = await withStableFiles(this.#state, () => this.#readStable(from, options))
+      if (options.checkCrc === true && !this.mayHaveGaps) await this.#checkGaps(from, read)
+      return read
     } catch (error) {
       if (error instanceof CorruptLogError) await this.#files.verify({ from, segments: 1 })
       throw error
     }
+  }
+
+  /**
+   * A gap in a log that was never compacted here is damage, such as a wrong base offset, unless its files are consistent.
+   * Then Kafka or another replica compacted it, and followers could never catch up unless they accept the gap.
+   */
+  async #checkGaps(from: Offset, { records }: LogRead): Promise<void> {
+    const gap = firstGap(records, from)
+    if (gap === undefined) return
+    await this.#files.verify({ from, segments: 2 })
+    if (this.#state.failure !== undefined) throw this.#state.failure
+    if (this.mayHaveGaps) return
+    this.#services.logger.warn(
+      { log: logName(this.#state), ...gap },
+      'offsets are missing in a log that this broker never compacted, and followers copy it as it is. If the topic was never compacted, these records are lost'
+    )
+    await this.#saveGaps()
+  }
+
+  #saveGaps(): Promise<void> {
+    return this.toCompact().saveProgress()
+  }
+
+  async #saveCleanedOffset(offset: Offset): Promise<void> {
+    const state = this.#state
+    // Again, if the log has moved to another log dir meanwhile. A deleted log must leave no entry for the next of its name.
+    for (let saved: LogHost | undefined; saved !== this.#host && state.failure === undefined; await state.swapping) {
+      saved = this.#host
+      await saved.saveCleanedOffset(this, offset)
+    }
+    this.#hasSavedGaps = true
   }
 
   /** Reads from memory or from the files. */
@@ -397,6 +455,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setConfig(config: LogConfig): void {
     const switchesTier = isTiered(this.#state.config) !== isTiered(config)
+    // The gaps that it has copied from a leader stay, and the config no longer explains them.
+    const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
+    if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
     // Whichever way, nothing lies before the files at that moment.
     if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
@@ -440,7 +501,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   #createCompaction(cleanedOffset: Offset): LogCompaction {
     const log: CompactedLog = {
-      saveCleanedOffset: (offset) => this.#host.saveCleanedOffset(this, offset),
+      saveCleanedOffset: (offset) => this.#saveCleanedOffset(offset),
       exclusively: (work) => this.#files.exclusively(work),
       verify: () => this.#files.verify({ from: Offset(0), segments: Infinity })
     }

@@ -169,11 +169,18 @@ export interface PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
+  /** Whether offsets may be missing: the log is compacted, was compacted, or has copied such a log. */
+  readonly mayHaveGaps: boolean
+
   /**
    * Appends batches as the leader stamped them. They must start at logEndOffset; batches wholly below it are skipped. A
    * batch with a gap before it, a bad CRC or an older epoch is refused, and nothing of it is appended.
+   *
+   * Gaps are accepted where `mayHaveGaps` holds. A leader whose own log may have gaps passes `gapsFrom`, the offset at which
+   * it read the records: they are accepted with their gaps if this log has reached that offset, and refused otherwise. The
+   * first gap of a log that is not compacted is refused until the log has saved that it has gaps; the caller tries again.
    */
-  appendAsFollower(records: Buffer): Result<{ readonly nextOffset: Offset }, AppendRefusal>
+  appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal>
 
   /**
    * Reads whole batches from the one that holds `from`, ending before `upTo`, of at most `maxBytes`; with `minOneBatch`

@@ -275,10 +275,14 @@ export class Partition {
    * Appends what the leader pushed, and takes over its high watermark. Called only after the log was found equal to the leader's.
    * (B12, P11)
    */
-  appendAsFollower(records: Buffer | undefined, leaderHighWatermark: number): AppendRefusal | undefined {
+  appendAsFollower(
+    records: Buffer | undefined,
+    leaderHighWatermark: number,
+    gapsFrom?: number
+  ): AppendRefusal | undefined {
     const log = this.openLog
     if (records !== undefined && records.length > 0) {
-      const appended = log.appendAsFollower(records)
+      const appended = log.appendAsFollower(records, gapsFrom)
       if (!appended.ok) return appended.error
     }
     const highWatermark = Offset(Math.min(leaderHighWatermark, log.logEndOffset))

@@ -69,12 +69,13 @@ function stampAndAppend(
 export function appendAsFollower(
   state: LogState,
   services: LogServices,
-  records: Buffer
+  records: Buffer,
+  allowsGaps: boolean
 ): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
   const refusal = checkWritable(state, services, 'leader')
   if (refusal !== undefined) return err(refusal)
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) {
-    const checked = checkReplicatedBatch(state, records, at)
+    const checked = checkReplicatedBatch(state, records, at, allowsGaps)
     if (!checked.ok) return checked
     const header = checked.value
     if (header === undefined) continue

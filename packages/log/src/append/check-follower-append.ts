@@ -8,7 +8,6 @@ import {
   magicOf,
   readBatchHeader
 } from '@gregor/protocol'
-import { isCompacted } from '../log-config.ts'
 import { activeSegment, logName, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
@@ -16,18 +15,24 @@ import type { AppendRefusal } from '../types.ts'
 export function checkReplicatedBatch(
   state: LogState,
   records: Buffer,
-  at: number
+  at: number,
+  allowsGaps: boolean
 ): Result<BatchHeader | undefined, AppendRefusal> {
   if (!hasWholeBatch(records, at) || magicOf(records, at) !== MAGIC_V2) {
     return err(corrupt(state, `byte ${at} of ${records.length} of the leader's records does not begin a record batch`))
   }
   const header = readBatchHeader(records, at)
   if (header.lastOffset < state.logEndOffset) return ok(undefined)
-  const fault = faultOf(state, records, header)
+  const fault = faultOf(state, records, header, allowsGaps)
   return fault === undefined ? ok(header) : err(fault)
 }
 
-function faultOf(state: LogState, records: Buffer, header: BatchHeader): AppendRefusal | undefined {
+function faultOf(
+  state: LogState,
+  records: Buffer,
+  header: BatchHeader,
+  allowsGaps: boolean
+): AppendRefusal | undefined {
   if (!hasValidCrc(records, header.position)) {
     return corrupt(state, `the leader's batch at offset ${header.baseOffset} does not match its CRC`)
   }
@@ -36,9 +41,7 @@ function faultOf(state: LogState, records: Buffer, header: BatchHeader): AppendR
   }
   if (holdsStartOfEmptyLog(state, header)) return undefined
   // The leader's log has gaps only where it was compacted. Elsewhere a gap means that records were lost on the way.
-  const follows = isCompacted(state.config)
-    ? header.baseOffset >= state.logEndOffset
-    : header.baseOffset === state.logEndOffset
+  const follows = allowsGaps ? header.baseOffset >= state.logEndOffset : header.baseOffset === state.logEndOffset
   if (!follows) {
     const message = `the leader's batch begins at offset ${header.baseOffset}, but ${logName(state)} ends at ${state.logEndOffset}`
     return { code: ErrorCode.OFFSET_OUT_OF_RANGE, message }

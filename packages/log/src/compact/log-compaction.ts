@@ -79,6 +79,11 @@ export class LogCompaction implements CleanableLog {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)
   }
 
+  /** Saves the progress so far, even if there is none: the entry tells the next start that offsets may be missing. */
+  saveProgress(): Promise<void> {
+    return this.#saveCleanedOffset(this.#cleanedOffset)
+  }
+
   get #progress(): { readonly cleanedOffset: Offset; readonly isUnfinished: boolean } {
     return { cleanedOffset: this.#cleanedOffset, isUnfinished: this.#isUnfinished }
   }

@@ -1,6 +1,6 @@
 import { replaceIndexes } from '../flush/save-log.ts'
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../layout.ts'
-import type { LogServices, LogState } from '../log-state.ts'
+import { type LogServices, type LogState, uncacheThrough } from '../log-state.ts'
 import { removeIndexFiles, removeSegment } from '../segment/remove-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 
@@ -13,6 +13,7 @@ export async function swapGroup(
   group: readonly Segment[],
   cleaned: Segment
 ): Promise<void> {
+  uncacheThrough(state, services, group.at(-1)!)
   const swapping = swapFiles(services, group, cleaned)
   state.swapping = swapping.catch(() => undefined)
   await swapping

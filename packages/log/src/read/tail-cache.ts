@@ -83,6 +83,8 @@ export class TailCache {
   read(wanted: TailRead): { readonly records: Buffer; readonly nextOffset: Offset } | undefined {
     let index = this.#slabIndexOf(wanted.from)
     if (index < 0) return undefined
+    // The offset may lie in a gap between two slabs, which a follower has copied from a compacted log.
+    if (this.#slabs[index]!.nextOffsets.at(-1)! <= wanted.from) index++
     const parts: Buffer[] = []
     let room = wanted.maxBytes
     let nextOffset = wanted.from
@@ -118,6 +120,11 @@ export class TailCache {
     while (this.#memoryBytes > keepBytes && this.#slabs.length > 0 && isWritten(this.#slabs[0]!)) this.#dropFirst()
     if (this.#slabs.length === 0) this.#nextSlabBytes = FIRST_SLAB_BYTES
     return before - this.#memoryBytes
+  }
+
+  /** Drops the batches of `segment` and of all earlier segments, whose files are being rewritten or deleted. */
+  dropThrough(segment: Segment): void {
+    while (this.#slabs.length > 0 && this.#slabs[0]!.segment.baseOffset <= segment.baseOffset) this.#dropFirst()
   }
 
   /** Drops everything, written or not. Returns the memory freed. */

@@ -3,7 +3,14 @@ import { roll } from '../append/append-batches.ts'
 import { flushLog } from '../flush/flush-log.ts'
 import { DELETED_SUFFIX } from '../layout.ts'
 import { isTiered, localRetention, type Retention } from '../log-config.ts'
-import { activeSegment, type LogServices, type LogState, logSizeBytes, startAtFiles } from '../log-state.ts'
+import {
+  activeSegment,
+  type LogServices,
+  type LogState,
+  logSizeBytes,
+  startAtFiles,
+  uncacheThrough
+} from '../log-state.ts'
 import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
@@ -74,6 +81,7 @@ export async function deleteOldSegments(
   // What follows cannot be repeated, and waits for room itself.
   services.impatient.delete(state.folder)
   const removed = state.segments.splice(0, count)
+  uncacheThrough(state, services, removed.at(-1)!)
   startAtFiles(state)
   await options.saveCheckpoints()
   const renamed = await setAside(state, services, removed)
@@ -132,6 +140,7 @@ async function deleteAtOnce(
     const [first, next] = state.segments
     if (first === undefined || first === incomplete || next?.nameDurable !== true) break
     state.segments.shift()
+    uncacheThrough(state, services, first)
     startAtFiles(state)
     await removeSegment(services, first)
     bytes += first.sizeBytes

@@ -39,8 +39,7 @@ export async function truncateLog(
     if (state.epochs.truncateFromEnd(offset)) state.epochsChanged = true
     return saveEpochs(state, services)
   }
-  const segment = state.segments[segmentIndexOf(state, offset)]!
-  const cut = await findCut(state, services, segment, offset)
+  const { segment, ...cut } = await findCutAfterBatch(state, services, offset)
   if (cut.offset < localStartOf(state)) {
     // The batch that holds the start of the log is removed too, so nothing is left. Nor is it known what of the tier still counts.
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
@@ -60,18 +59,53 @@ interface Cut {
   readonly offset: Offset
 }
 
+/**
+ * A log must not end in a gap that compaction has left: no reader could reach that end, and a start after a crash would
+ * take the shorter files for damage. So the cut moves back to the last batch before the gap.
+ */
+async function findCutAfterBatch(
+  state: LogState,
+  services: LogServices,
+  offset: Offset
+): Promise<Cut & { readonly segment: Segment }> {
+  const segment = state.segments[segmentIndexOf(state, offset)]!
+  const cut = await findCut(state, services, segment, offset)
+  if (cut.offset <= localStartOf(state) || (await holds(state, services, Offset(cut.offset - 1))))
+    return { segment, ...cut }
+  for (const earlier of state.segments.slice(0, segmentIndexOf(state, offset) + 1).toReversed()) {
+    let end: Offset | undefined
+    const visit = (buffer: Buffer, at: number): void => {
+      if (lastOffsetOf(buffer, at) < cut.offset) end = Offset(lastOffsetOf(buffer, at) + 1)
+    }
+    await scanSegment(services, earlier, { from: 0, visit })
+    if (end !== undefined) return { segment: earlier, ...(await findCut(state, services, earlier, end)) }
+  }
+  return { segment, position: 0, offset: Offset(-1) }
+}
+
+async function holds(state: LogState, services: LogServices, offset: Offset): Promise<boolean> {
+  const segment = state.segments[segmentIndexOf(state, offset)]!
+  const position = await positionOf(state, services, segment, offset)
+  return position !== undefined && (await baseOffsetAt(services, segment, position)) <= offset
+}
+
+async function baseOffsetAt(services: LogServices, segment: Segment, position: number): Promise<number> {
+  return baseOffsetOf(
+    await services.files.use(segment.path, 'write', (file) => readExactly(file, position, BATCH_HEADER_BYTES))
+  )
+}
+
 /** Finds where to truncate. A batch that holds the offset is removed completely. */
 async function findCut(state: LogState, services: LogServices, segment: Segment, offset: Offset): Promise<Cut> {
   const position = offset <= segment.baseOffset ? 0 : await positionOf(state, services, segment, offset)
   if (position === undefined) return { position: segment.sizeBytes, offset }
-  const header = await services.files.use(segment.path, 'write', (file) =>
-    readExactly(file, position, BATCH_HEADER_BYTES)
-  )
-  return { position, offset: Offset(Math.min(offset, baseOffsetOf(header))) }
+  return { position, offset: Offset(Math.min(offset, await baseOffsetAt(services, segment, position))) }
 }
 
 function cutMemory(state: LogState, services: LogServices, segment: Segment, end: Offset): Segment[] {
   const removed = state.segments.splice(state.segments.indexOf(segment) + 1)
+  // A gap may have followed it.
+  segment.nextOffset = Offset(Math.min(segment.nextOffset, end))
   state.generation++
   state.readAhead.clear()
   state.tail.clear()

@@ -242,7 +242,7 @@ export class FollowerStream {
     following.takenBytes += push.records?.length ?? 0
     following.committedEnd = push.highWatermark
     const durable = partition.durableOffset
-    const refusal = partition.appendAsFollower(push.records, push.highWatermark)
+    const refusal = partition.appendAsFollower(push.records, push.highWatermark, push.gapsFrom)
     following.refused = refusal !== undefined
     if (refusal !== undefined) {
       if (partition.openLog.failure === undefined) this.#fail(following, refusal.message)

@@ -26,6 +26,8 @@ export class PushSession implements FollowerSession {
   #countedBytes: number
   /** The next offset to send. The follower cannot acknowledge more than that. */
   nextOffset: Offset
+  /** Where the last records were read. */
+  readOffset = Offset(-1)
   sentHighWatermark = Offset(-1)
   sentLogStartOffset = Offset(-1)
   sentTierEndOffset = Offset(-1)
@@ -100,7 +102,7 @@ export class PushSession implements FollowerSession {
 
   /** A push, to which the current high watermark and log start are added. */
   push(what: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
-    const { highWatermark, logStartOffset, tierEndOffset } = this.partition.openLog
+    const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps } = this.partition.openLog
     this.sentHighWatermark = highWatermark
     this.sentLogStartOffset = logStartOffset
     this.sentTierEndOffset = tierEndOffset
@@ -111,6 +113,7 @@ export class PushSession implements FollowerSession {
       highWatermark,
       logStartOffset,
       tierEndOffset: Math.max(0, tierEndOffset),
+      gapsFrom: mayHaveGaps && what.records !== undefined ? this.readOffset : undefined,
       ...what
     }
   }

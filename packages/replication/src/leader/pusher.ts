@@ -203,6 +203,7 @@ export class Pusher implements SessionOwner {
       release?.()
       return this.#leaveBehind(session, records.length)
     }
+    session.readOffset = session.nextOffset
     session.nextOffset = nextOffset
     const countedBytes = Math.min(records.length, this.#stream.windowBytes / 2)
     session.window.sent(nextOffset, countedBytes, catchUp, this.#context.clock.monotonicMs())

@@ -399,6 +399,11 @@ export interface Push {
   readonly part: RecordsPart | undefined
   /** All records from the log start up to here are in the tier; 0 = unknown, or there is none. */
   readonly tierEndOffset: number
+  /**
+   * Set when the leader's log may have gaps, as after compaction: the offset at which `records` were read. Offsets that
+   * they skip from there on are missing at the leader too.
+   */
+  readonly gapsFrom: number | undefined
 }
 export interface PushInput {
   readonly handle?: number | undefined
@@ -413,6 +418,7 @@ export interface PushInput {
   readonly logStartOffset?: number | undefined
   readonly part?: RecordsPartInput | undefined
   readonly tierEndOffset?: number | undefined
+  readonly gapsFrom?: number | undefined
 }
 function sizePush(message: PushInput): number {
   let size = 0
@@ -428,6 +434,7 @@ function sizePush(message: PushInput): number {
   if (message.logStartOffset !== undefined && message.logStartOffset !== 0) size += 1 + sizeSint64(message.logStartOffset)
   if (message.part !== undefined) size += 2 + sizeNested(sizeRecordsPart(message.part))
   if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) size += 2 + sizeSint64(message.tierEndOffset)
+  if (message.gapsFrom !== undefined) size += 2 + sizeSint64(message.gapsFrom)
   return size
 }
 function writePush(message: PushInput, writer: WireWriter): void {
@@ -470,6 +477,9 @@ function writePush(message: PushInput, writer: WireWriter): void {
   if (message.tierEndOffset !== undefined && message.tierEndOffset !== 0) {
     writer.uint32(176).sint64(message.tierEndOffset)
   }
+  if (message.gapsFrom !== undefined) {
+    writer.uint32(240).sint64(message.gapsFrom)
+  }
 }
 function readPush(reader: Reader, end: number): Push {
   let handle = 0
@@ -484,6 +494,7 @@ function readPush(reader: Reader, end: number): Push {
   let logStartOffset = 0
   let part: RecordsPart | undefined
   let tierEndOffset = 0
+  let gapsFrom: number | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -528,12 +539,15 @@ function readPush(reader: Reader, end: number): Push {
       case 176:
         tierEndOffset = readSint64(reader)
         break
+      case 240:
+        gapsFrom = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, highWatermark, logStartOffset, part, tierEndOffset }
+  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom }
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
 
