@@ -35,6 +35,9 @@ export class TestCluster implements AsyncDisposable {
   readonly #log: KeptLog
   readonly #time: WorldTime
   readonly #close: () => Promise<void>
+  readonly #declared: ReadonlyMap<string, TopicOptions>
+  /** The declared topics that `clear()` has created again. */
+  readonly #recreated = new Set<string>()
   #stopped: Promise<void> | undefined
 
   /** Use `createCluster`. */
@@ -45,6 +48,7 @@ export class TestCluster implements AsyncDisposable {
     readonly log: KeptLog
     readonly time: WorldTime
     readonly close: () => Promise<void>
+    readonly topics: Readonly<Record<string, TopicOptions>>
   }) {
     this.#machines = options.machines
     this.#network = options.network
@@ -52,6 +56,7 @@ export class TestCluster implements AsyncDisposable {
     this.#log = options.log
     this.#time = options.time
     this.#close = options.close
+    this.#declared = new Map(Object.entries(structuredClone(options.topics)))
   }
 
   /** The addresses of all brokers as a list, as kafkajs wants them. */
@@ -83,10 +88,17 @@ export class TestCluster implements AsyncDisposable {
     return this.#machine(call, found.leader)
   }
 
-  /** Creates a topic; resolves when every running broker knows it. */
-  async createTopic(name: string, { partitions = 1, replicas = -1, config = {} }: TopicOptions = {}): Promise<void> {
+  /** Creates a topic; resolves when every running broker knows it. It replaces a declared topic that `clear()` has restored. */
+  async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
     const call = `createTopic('${name}')`
-    checkCount(call, 'partitions', partitions, 1)
+    checkCount(call, 'partitions', options.partitions ?? 1, 1)
+    if (this.#recreated.delete(name) && this.#serving(call).image.topicByName(name) !== undefined)
+      await this.#deleteTopics(call, [name])
+    await this.#createTopic(call, name, options)
+  }
+
+  async #createTopic(call: string, name: string, options: TopicOptions): Promise<void> {
+    const { partitions = 1, replicas = -1, config = {} } = options
     const configs = Array.from(textsOf(config), ([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions: partitions, replicationFactor: replicas, assignments: [], configs }
     await this.#change(call, async (broker) => {
@@ -97,16 +109,37 @@ export class TestCluster implements AsyncDisposable {
 
   /** Deletes a topic with its records; resolves when no running broker knows it any more. */
   async deleteTopic(name: string): Promise<void> {
+    this.#recreated.delete(name)
     await this.#deleteTopics(`deleteTopic('${name}')`, [name])
   }
 
-  /** Deletes all topics and groups: for the next test it is as if new. A consumer that still runs joins anew. */
+  /**
+   * Deletes all topics and groups, and creates the `topics` of `createCluster` again, empty and as they were declared. A
+   * consumer that still runs joins its group again.
+   */
   async clear(): Promise<void> {
     const call = 'clear()'
     const names = Array.from(this.#serving(call).image.topics.values(), ({ name }) => name)
     const topics = names.filter((name) => !isInternalTopic(name))
     if (topics.length > 0) await this.#deleteTopics(call, topics)
+    await Promise.all(Array.from(this.#declared, ([name, options]) => this.#recreate(call, name, options)))
     await keepAlive(this.#deleteGroups(call))
+  }
+
+  /** A client that still runs can auto-create the topic first, with the default settings. */
+  async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
+    const endMs = this.#time.nowMs + adminMsMax
+    for (;;) {
+      try {
+        await this.#createTopic(call, name, options)
+        this.#recreated.add(name)
+        return
+      } catch (error) {
+        const exists = error instanceof ProtocolError && error.code === ErrorCode.TOPIC_ALREADY_EXISTS
+        if (!exists || this.#time.nowMs > endMs) throw error
+        await this.#deleteTopics(call, [name])
+      }
+    }
   }
 
   /**

@@ -18,7 +18,7 @@ export interface ClusterOptions {
   readonly brokers?: number
   /** Configs of all brokers, or of each by its id. */
   readonly config?: BrokerSettings | ((broker: number) => BrokerSettings)
-  /** Topics that exist from the beginning. */
+  /** Topics that exist from the beginning, and again after each `clear()`. */
   readonly topics?: Readonly<Record<string, TopicOptions>>
   /** Where records are: in memory (default), or in a temporary folder, for more than fits there. */
   readonly disk?: 'memory' | 'folder'
@@ -82,7 +82,7 @@ async function startCluster(options: ClusterOptions): Promise<TestCluster> {
       )
     }
     await Promise.all([prepareZstd(), ...machines.map((machine) => machine.start())])
-    const cluster = new TestCluster({ machines, network, faults, log, time, close })
+    const cluster = new TestCluster({ machines, network, faults, log, time, close, topics })
     await Promise.all(Object.entries(topics).map(([name, topic]) => cluster.createTopic(name, topic)))
     return cluster
   } catch (error) {

@@ -14,7 +14,10 @@ let cluster: TestCluster
 let kafka: Kafka
 
 beforeAll(async () => {
-  cluster = await createCluster({ brokers: 3, topics: { ready: { partitions: 2 } } })
+  cluster = await createCluster({
+    brokers: 3,
+    topics: { ready: { partitions: 2, replicas: 2, config: { 'retention.ms': 7_200_000 } } }
+  })
   kafka = kafkaClient(cluster.bootstrapServers)
 })
 beforeEach(() => cluster.clear())
@@ -163,13 +166,41 @@ describe('a cluster in this process', () => {
     })
   })
 
+  test('clear restores a declared topic: empty, with its partitions, replicas and configs', async () => {
+    const stateOfReady = () =>
+      withAdmin(kafka, async (admin) => {
+        const { topics } = await admin.fetchTopicMetadata({ topics: ['ready'] })
+        const resources = [{ type: 2, name: 'ready', configNames: ['retention.ms'] }]
+        const described = await admin.describeConfigs({ resources, includeSynonyms: false })
+        return {
+          replicas: topics[0]!.partitions.map(({ replicas }) => replicas.length),
+          ends: (await admin.fetchTopicOffsets('ready')).map(({ high }) => high),
+          retention: described.resources[0]!.configEntries[0]!.configValue
+        }
+      })
+    const declared = { replicas: [2, 2], ends: ['0', '0'], retention: '7200000' }
+    await produce('ready', ['old'])
+    await withAdmin(kafka, (admin) => admin.createPartitions({ topicPartitions: [{ topic: 'ready', count: 5 }] }))
+    await cluster.clear()
+    expect(await stateOfReady()).toEqual(declared)
+
+    await cluster.createTopic('ready', { config: { 'retention.ms': 1000 } })
+    expect(await stateOfReady()).toEqual({ replicas: [3], ends: ['0'], retention: '1000' })
+    await expect(cluster.createTopic('ready')).rejects.toThrow('TOPIC_ALREADY_EXISTS')
+    await cluster.deleteTopic('ready')
+    await cluster.broker(3).stop()
+    await cluster.clear()
+    await cluster.broker(3).restart()
+    expect(await stateOfReady()).toEqual(declared)
+  })
+
   test('clear removes topics and groups', async () => {
     await cluster.createTopic('orders')
     await produce('orders', ['old'])
     await consume('orders', 1)
     await cluster.clear()
     await withAdmin(kafka, async (admin) => {
-      expect(await admin.listTopics()).toEqual(['__consumer_offsets'])
+      expect((await admin.listTopics()).toSorted()).toEqual(['__consumer_offsets', 'ready'])
       expect((await admin.listGroups()).groups).toEqual([])
     })
   })
