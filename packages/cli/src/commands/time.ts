@@ -15,8 +15,22 @@ export function parseTime(text: string): number {
   return value
 }
 
+/** In 1973. A smaller number is far more likely an offset, or seconds since 1970, than the time of a record. */
+export const earliestPlausibleMs = 1e11
+
+/** Parses a time at which to look for records. A mistaken offset would silently select the beginning of the log. */
+export function parseSearchTime(text: string): number {
+  const time = parseTime(text)
+  if (!/^\d+$/.test(text) || time === 0 || time >= earliestPlausibleMs) return time
+  throw usageError(
+    `${text} looks like an offset or like seconds, but a time is expected: ISO 8601, as in 2026-11-21T12:00:00Z, or milliseconds since 1970`
+  )
+}
+
 function parseIso(text: string): number {
   const [, date, time = '00:00', zone = 'Z'] = isoTime.exec(text) ?? []
   const offset = /^[+-]\d{2}$/.test(zone) ? `${zone}:00` : zone.replace(/^(...)(\d{2})$/, '$1:$2').toUpperCase()
+  // `Date.parse` takes the 30th of February for a day in March.
+  if (date?.length === 10 && new Date(date).getUTCDate() !== Number(date.slice(8))) return NaN
   return Date.parse(`${date}T${time.replace(',', '.')}${offset}`)
 }

@@ -12,7 +12,7 @@ export function addConsume(program: Command): void {
     .argument('<topic>')
     .option(
       '--from <where>',
-      'where to start: beginning, end, an offset, or a time (ISO 8601; UTC without a zone). A --group continues at its offsets. Default: beginning, or end with --follow'
+      'where to start: beginning, end, an offset (17 or offset:17), or a time (ISO 8601; UTC without a zone). A --group continues at its offsets. Default: beginning, or end with --follow'
     )
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
     .option(

@@ -11,7 +11,7 @@ export function addExport(program: Command): void {
     .option('-o, --out <folder>', 'where the files go; default: a folder with the name of the topic')
     .option(
       '--from <where>',
-      'the first record: an offset, or a time (ISO 8601; UTC without a zone); default: beginning'
+      'the first record: an offset (17 or offset:17), or a time (ISO 8601; UTC without a zone); default: beginning'
     )
     .option('--to <where>', 'the first record to leave out: an offset, or a time; default: end')
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { parseTime } from '../../src/commands/time.ts'
+import { parseSearchTime, parseTime } from '../../src/commands/time.ts'
 
 const noon = Date.UTC(2026, 10, 21, 12)
 
@@ -22,6 +22,16 @@ test('a date alone begins where it begins with 00:00', () => {
   expect(parseTime('2026-11')).toBe(Date.UTC(2026, 10, 1))
 })
 
-test.each(['yesterday', '21.11.2026', '2026-13-01', '2026-11-21T25:00', '12:00', ''])('%s is refused', (text) => {
-  expect(() => parseTime(text)).toThrow('is not a valid time')
+test.each(['yesterday', '21.11.2026', '2026-13-01', '2026-02-30', '2026-11-21T25:00', '12:00', ''])(
+  '%s is refused',
+  (text) => {
+    expect(() => parseTime(text)).toThrow('is not a valid time')
+  }
+)
+
+test('a search refuses a number that is an offset or seconds, and accepts an early date', () => {
+  for (const text of ['1795262400', '5000000090', '99999999999'])
+    expect(() => parseSearchTime(text)).toThrow('looks like an offset or like seconds')
+  expect(parseSearchTime('1795262400000')).toBe(noon)
+  expect(parseSearchTime('1970-01-02')).toBe(86_400_000)
 })

@@ -3,7 +3,7 @@ import type { CommittedOffset } from '@gregor/cli/commands/groups/committed'
 import { type OffsetChange, offsetChanges, type OffsetTarget } from '@gregor/cli/commands/groups/offset-target'
 import { namedPartitions } from '@gregor/cli/commands/groups/reset-offsets'
 import { findAnyGroup } from '@gregor/cli/commands/groups/state'
-import { parseTime } from '@gregor/cli/commands/time'
+import { parseSearchTime } from '@gregor/cli/commands/time'
 import { type HttpRequest, rights } from '@gregor/http'
 import { Fields } from '../fields.ts'
 import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'
@@ -35,7 +35,7 @@ function targetIn(body: Fields): OffsetTarget {
   const kind = body.oneOf('to', ['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
   switch (kind) {
     case 'time':
-      return { kind, timestampMs: Math.min(parseTime(body.text(kind)), Number.MAX_SAFE_INTEGER) }
+      return { kind, timestampMs: Math.min(parseSearchTime(body.text(kind)), Number.MAX_SAFE_INTEGER) }
     case 'offset':
       return { kind, offset: body.offset(kind) }
     case 'shift':

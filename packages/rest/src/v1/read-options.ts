@@ -1,4 +1,5 @@
 import { logPlace } from '@gregor/cli/client/offsets'
+import { earliestPlausibleMs } from '@gregor/cli/commands/time'
 import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { type Fields, queryOf } from '../input/fields.ts'
@@ -41,5 +42,10 @@ function fromOf(query: Fields): ReadOptions['from'] {
   const from = query.text('from') ?? 'earliest'
   if (from === 'earliest' || from === 'latest') return logPlace[from]
   if (isEventId(from)) return parseEventId(from, '"from"').offsets
-  return query.time('from', 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7')!
+  const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
+  const time = query.time('from', expected)!
+  // An offset without its partition would be a time in 1970, and select the beginning of the log.
+  if (/^\d+$/.test(from) && time > 0 && time < earliestPlausibleMs)
+    throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
+  return time
 }

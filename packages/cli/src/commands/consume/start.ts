@@ -2,24 +2,43 @@ import { checked } from '../../client/checked.ts'
 import type { FetchPosition } from '../../client/fetch.ts'
 import { listOffsets, logPlace } from '../../client/offsets.ts'
 import { type TopicPartition, partitionText } from '../../client/partitions.ts'
-import { CommandError } from '../../faults.ts'
+import { CommandError, usageError } from '../../faults.ts'
 import type { Session } from '../../session.ts'
 import { parseTime } from '../time.ts'
+import { meaningOf, smallOffsetMax } from './offset-or-time.ts'
 
 interface Isolation {
   readonly readCommitted?: boolean
 }
 
-/** The start in each partition: `beginning`, `end`, an offset, or a time. */
+/** The start in each partition: `beginning`, `end`, an offset with or without `offset:` before it, or a time. */
 export async function startOffsets(
   { cluster }: Session,
   partitions: readonly TopicPartition[],
   from: string,
   isolation: Isolation = {}
 ): Promise<FetchPosition[]> {
-  if (/^\d{1,9}$/.test(from)) return partitions.map((partition) => ({ ...partition, offset: Number(from) }))
+  const offset = await offsetIn(cluster, partitions, from)
+  if (offset !== undefined) return partitions.map((partition) => ({ ...partition, offset }))
   const timestamp = from === 'beginning' ? logPlace.earliest : from === 'end' ? logPlace.latest : parseTime(from)
   return offsetsAt(cluster, partitions, timestamp, isolation)
+}
+
+/** Undefined if the argument is not an offset. */
+async function offsetIn(
+  cluster: Session['cluster'],
+  partitions: readonly TopicPartition[],
+  text: string
+): Promise<number | undefined> {
+  const [, prefix, digits] = /^(offset:)?(\d+)$/.exec(text) ?? []
+  if (digits === undefined) return undefined
+  const number = Number(digits)
+  if (!Number.isSafeInteger(number)) throw usageError(`${text} is too large for an offset or a time`)
+  if (prefix !== undefined || number <= smallOffsetMax) return number
+  const starts = await offsetsAt(cluster, partitions, logPlace.earliest)
+  const ends = await endOffsets(cluster, partitions)
+  const spans = starts.map(({ offset }, index) => ({ start: offset, end: ends[index]!.offset }))
+  return meaningOf(number, spans) === 'offset' ? number : undefined
 }
 
 /** The offset in each partition for a timestamp or a `logPlace`. */

@@ -5,7 +5,7 @@ import { CommandError, usageError } from '../../faults.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
-import { parseTime } from '../time.ts'
+import { parseSearchTime } from '../time.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
 import { type OffsetTarget, offsetChanges } from './offset-target.ts'
 import { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
@@ -61,7 +61,7 @@ function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGro
   if (toEarliest) targets.push({ kind: 'earliest' })
   if (toLatest) targets.push({ kind: 'latest' })
   if (toOffset !== undefined) targets.push({ kind: 'offset', offset: toOffset })
-  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseTime(toDatetime) })
+  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseSearchTime(toDatetime) })
   if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
   if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
   if (targets.length !== 1)
