@@ -11,6 +11,7 @@ import {
   versionsTagged
 } from './core/queries.ts'
 import { sourceOf } from './core/references.ts'
+import { writeRulesOf } from './core/rules.ts'
 import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf, qualified, topicOf } from './core/subject.ts'
@@ -59,6 +60,14 @@ export class Registry {
     return ofValue === undefined || topicOf(ofValue.subject) === topic
       ? ofValue
       : this.schemaOf(caller, tag, `${topic}-key`)
+  }
+
+  /** Why Gregor must not encode a record for these subjects with this schema, or undefined if it may. */
+  whyNotWritable(schema: Version, subjects: readonly string[]): string | undefined {
+    const rules = writeRulesOf(this.store.reader.state, schema, subjects)
+    if (rules.length === 0) return undefined
+    const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
+    return `Writers must run ${named}, and Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`
   }
 
   /** The versions with an id or a GUID that the caller may read. Those of `subject` are first. */

@@ -11,13 +11,14 @@ import { encodeText } from './encode.ts'
 const bodySpareBytes = 1 << 20
 const headersMax = 1000
 const suggestionsMax = 20
+const keyName = 'The key'
 
 /** Writes the record of the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, rights.topic.write)
   const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + bodySpareBytes)
   const record = {
-    key: await bytesOf(request, fields.object('key'), 'The key'),
+    key: await bytesOf(request, fields.object('key'), keyName),
     value: await bytesOf(request, fields.object('value'), 'The value'),
     headers: await headersOf(request, fields.objects('headers')),
     ...(fields.has('partition') && { partition: fields.integer('partition') }),
@@ -59,7 +60,11 @@ async function bytesOf(request: HttpRequest, draft: Fields, name: string): Promi
 }
 
 async function encodeBySchema(request: HttpRequest, draft: Fields, name: string): Promise<Buffer> {
-  const { id, source } = await schemaOf(request, draft, name)
+  const schema = await schemaOf(request, draft, name)
+  const { id, source } = schema
+  const subject = `${request.param('topic')}-${name === keyName ? 'key' : 'value'}`
+  const ruleProblem = registryOf(request.node).whyNotWritable(schema, [subject])
+  if (ruleProblem !== undefined) throw new HttpError(422, `${name} cannot be written with schema ${id}: ${ruleProblem}`)
   const options = { message: draft.anyText('message') || undefined }
   const payload = (await registryOf(request.node).formats.encode(source, [draft.anyText('text')], options))[0]!
   if (payload.ok) return framePayload(id, payload.value)

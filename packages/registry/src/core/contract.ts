@@ -29,7 +29,8 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] => objectsIn(ruleSet ?? {}, list) ?? []
+export const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] =>
+  objectsIn(ruleSet ?? {}, list) ?? []
 
 export const propertiesOf = ({ metadata }: Contract): Fields => objectIn(metadata ?? {}, 'properties') ?? {}
 

@@ -54,7 +54,7 @@ export function contractFor(state: RegistryState, proposal: Proposal): Contract 
   return isNumbered ? withVersion(contract, nextVersion(state, subject)) : contract
 }
 
-function configured(state: RegistryState, subject: string, own: Contract): Contract {
+export function configured(state: RegistryState, subject: string, own: Contract): Contract {
   const config = configInForce(state, subject)
   const defaults = { metadata: config.defaultMetadata, ruleSet: config.defaultRuleSet }
   const overrides = { metadata: config.overrideMetadata, ruleSet: config.overrideRuleSet }

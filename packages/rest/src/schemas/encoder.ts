@@ -1,7 +1,7 @@
 import { HttpError, type HttpNode, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { framePayload } from '@gregor/schemas'
-import { faultCodes, refusal } from '../errors.ts'
+import { faultCodes, refusal, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
 /** Says where in the request a text stands. */
@@ -11,18 +11,26 @@ type NameOf = (index: number) => string
 export class Encoder {
   readonly schema: ResolvedSchema
   readonly #node: HttpNode
+  readonly #ruleProblem: string | undefined
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
-    return new Encoder(request.node, await findSchema(request, choice))
+    const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
+    return new Encoder(request.node, await findSchema(request, choice), subjects)
   }
 
-  private constructor(node: HttpNode, schema: ResolvedSchema) {
+  private constructor(node: HttpNode, schema: ResolvedSchema, subjects: readonly string[]) {
     this.#node = node
     this.schema = schema
+    this.#ruleProblem = registryOf(node).whyNotWritable(schema, subjects)
   }
 
   async encode(texts: readonly (string | null)[], nameOf: NameOf): Promise<(Buffer | null | HttpError)[]> {
     const { id, source } = this.schema
+    const refused = (code: RestCode, index: number, reason: string) =>
+      refusal(code, `${nameOf(index)} cannot be written with schema ${id}: ${reason}`)
+    const ruleProblem = this.#ruleProblem
+    if (ruleProblem !== undefined)
+      return texts.map((text, index) => (text === null ? null : refused(RestCode.invalidSchema, index, ruleProblem)))
     const outcomes = await registryOf(this.#node).formats.encode(
       source,
       texts.filter((text) => text !== null)
@@ -32,10 +40,7 @@ export class Encoder {
       if (text === null) return null
       const outcome = outcomes[next++]!
       if (outcome.ok) return framePayload(id, outcome.value)
-      return refusal(
-        faultCodes[outcome.error.kind],
-        `${nameOf(index)} cannot be written with schema ${id}: ${outcome.error.message}`
-      )
+      return refused(faultCodes[outcome.error.kind], index, outcome.error.message)
     })
   }
 

@@ -1,0 +1,62 @@
+import { type Contract, rulesOf } from './contract.ts'
+import type { Fields } from './fields.ts'
+import { unaliased } from './queries.ts'
+import { type Placed, targetOf } from './references.ts'
+import { configured } from './registering.ts'
+import type { RegistryState } from './state.ts'
+import { qualified } from './subject.ts'
+
+/** Serializers run the rules of a schema. Gregor runs none, so it must know which ones it would skip. */
+
+/** The rules that a deserializer would apply to a record before it returns it. */
+export interface ReadRules {
+  readonly names: readonly string[]
+  /** A rule has transformed the encoded bytes as a whole, so the schema cannot decode them. */
+  readonly transformPayload: boolean
+}
+
+const migrationModes = ['UPGRADE', 'DOWNGRADE', 'UPDOWN']
+
+const wordIn = (fields: Fields | undefined, name: string): string => {
+  const word = fields?.[name]
+  return typeof word === 'string' ? word.toUpperCase() : ''
+}
+
+/** A rule with a missing or unknown mode is treated as active in both directions. */
+function activeRules({ ruleSet }: Contract, list: string, direction: 'READ' | 'WRITE'): Fields[] {
+  if (wordIn(ruleSet, 'enableAt') === 'NONE') return []
+  const otherModes = [...migrationModes, direction === 'READ' ? 'WRITE' : 'READ']
+  return rulesOf(ruleSet, list).filter(
+    (rule) => rule['disabled'] !== true && !otherModes.includes(wordIn(rule, 'mode'))
+  )
+}
+
+const nameOf = (rule: Fields): string => `"${String(rule['name'])}" (${wordIn(rule, 'type') || 'no type'})`
+
+/**
+ * The rules that apply when a record is written with a schema: its own, those of the schemas that it refers to, and those
+ * that the config adds to its subject or to one of `subjects`. A config applies even if the schema is older than the config.
+ */
+export function writeRulesOf(state: RegistryState, schema: Placed, subjects: readonly string[]): string[] {
+  const contracts = subjects.map((subject) => configured(state, unaliased(state, qualified(subject)), schema))
+  const reached = new Set([schema])
+  for (const one of reached) {
+    contracts.push(one === schema ? configured(state, one.subject, one) : one)
+    for (const reference of one.references) reached.add(targetOf(state, one.subject, reference))
+  }
+  const rules = contracts.flatMap((contract) =>
+    ['domainRules', 'encodingRules'].flatMap((list) => activeRules(contract, list, 'WRITE'))
+  )
+  return [...new Set(rules.map(nameOf))]
+}
+
+/** Conditions are left out, because they do not change a value. */
+export function readRulesOf(schema: Contract): ReadRules {
+  const transforms = (list: string) =>
+    activeRules(schema, list, 'READ').filter((rule) => wordIn(rule, 'kind') !== 'CONDITION')
+  const ofPayload = transforms('encodingRules')
+  return {
+    names: [...transforms('domainRules'), ...ofPayload].map((rule) => String(rule['name'])),
+    transformPayload: ofPayload.length > 0
+  }
+}

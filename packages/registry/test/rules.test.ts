@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals'
+import { readRulesOf } from '../src/core/rules.ts'
+import { Registries } from './support/registries.ts'
+import { avro } from './support/schemas.ts'
+
+const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
+const domain = (changes: object = {}) => ({ domainRules: [{ ...hide, ...changes }] })
+const named = expect.stringContaining('"hide" (ENCRYPT)')
+
+function setUp() {
+  const registries = new Registries()
+  const problemOf = async (subject: string, target = subject) => {
+    const registry = registries.at(3)
+    return registry.whyNotWritable((await registry.store.current()).versionsOf(subject).at(-1)!, [target])
+  }
+  return { register: registries.register, ask: registries.ask, problemOf }
+}
+
+test.each<[string, object, boolean]>([
+  ['a rule for fields', domain(), true],
+  ['a rule for the payload', { encodingRules: [hide] }, true],
+  ['a condition', domain({ kind: 'CONDITION', mode: 'WRITE' }), true],
+  ['a rule without a mode', domain({ mode: undefined }), true],
+  ['a rule that a server is to run', { ...domain(), enableAt: 'SERVER' }, true],
+  ['a disabled rule', domain({ disabled: true }), false],
+  ['a disabled rule set', { ...domain(), enableAt: 'NONE' }, false],
+  ['a rule for readers', domain({ mode: 'READ' }), false],
+  ['a migration', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
+  ['no rules', { domainRules: [] }, false]
+])('a schema with %s (%j) prevents writes: %s', async (_, ruleSet, prevents) => {
+  const { register, problemOf } = setUp()
+  await register('t-value', { ...avro('A'), ruleSet })
+  expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)
+})
+
+test.each(['defaultRuleSet', 'overrideRuleSet'])('the %s of a config applies to older schemas too', async (key) => {
+  for (const path of ['/config', '/config/t-value', '/config/other-value']) {
+    const { register, ask, problemOf } = setUp()
+    await register('other-value', avro('A'))
+    expect(await problemOf('other-value', 't-value')).toBeUndefined()
+    await ask(`PUT ${path}`, { [key]: domain() })
+    expect(await problemOf('other-value', 't-value')).toEqual(named)
+  }
+})
+
+test('a rule of an indirectly referenced schema prevents writes', async () => {
+  const { register, problemOf } = setUp()
+  const referring = (name: string, to: string) => ({
+    schema: JSON.stringify({ type: 'record', name, fields: [{ name: 'inner', type: to }] }),
+    references: [{ name: to, subject: to, version: 1 }]
+  })
+  await register('A', { schema: '{"type":"record","name":"A","fields":[]}', ruleSet: domain() })
+  await register('B', referring('B', 'A'))
+  await register('t-value', referring('C', 'B'))
+  expect(await problemOf('t-value')).toEqual(named)
+})
+
+test('a read reports the rules that would change its value', () => {
+  expect(readRulesOf({ ruleSet: domain() })).toEqual({ names: ['hide'], transformPayload: false })
+  expect(readRulesOf({ ruleSet: { encodingRules: [hide] } })).toEqual({ names: ['hide'], transformPayload: true })
+  for (const changes of [{ kind: 'CONDITION' }, { mode: 'WRITE' }, { disabled: true }])
+    expect(readRulesOf({ ruleSet: domain(changes) }).names).toEqual([])
+})
