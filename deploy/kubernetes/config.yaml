@@ -34,4 +34,11 @@ data:
       echo "advertised.listeners=PLAINTEXT://$HOSTNAME.gregor-headless.$POD_NAMESPACE.svc:9092"
       echo "console.hosts=gregor,gregor.$POD_NAMESPACE,gregor.$POD_NAMESPACE.svc,gregor.$POD_NAMESPACE.svc.cluster.local"
     } > "$file"
+    # A pod cannot be stopped for `gregor recover-quorum`, so this file asks for one run before the next start. It holds the flags.
+    request=${GREGOR_VOLUME:-/var/lib/gregor}/recover-quorum
+    if [ -e "$request" ]; then
+      flags=$(cat "$request")
+      rm "$request"
+      gregor recover-quorum "$file" $flags || true
+    fi
     exec gregor server "$file"

@@ -12,7 +12,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # A broker that is ready may still be catching up: the next one waits for it.
+  # Gives clients time to find the restarted broker before a rollout stops the next one.
   minReadySeconds: 30
   selector:
     matchLabels:
@@ -88,9 +88,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Rollouts and the disruption budget stop the next pod when this one is ready, so it must have caught up by then.
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /caught-up
               port: admin
             periodSeconds: 2
             timeoutSeconds: 2

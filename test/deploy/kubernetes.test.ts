@@ -104,7 +104,7 @@ const broker = () => pod().containers[0]!
 const container = (name: string) => broker().ports.find((port) => port.name === name)?.containerPort
 
 /** Runs the pod's command with its script and config, and reads what it would start the broker with. */
-async function configOf(ordinal: number) {
+async function configOf(ordinal: number, printedBefore: (file: string) => string = () => '') {
   const { data } = named('ConfigMap', 'gregor') as ConfigMap
   for (const [name, text] of Object.entries(data)) await writeFile(join(folder, name), text)
   const file = join(folder, `server-${ordinal}.properties`)
@@ -115,10 +115,11 @@ async function configOf(ordinal: number) {
       HOSTNAME: `gregor-${ordinal}`,
       POD_NAMESPACE: 'streams',
       GREGOR_PROPERTIES: file,
+      GREGOR_VOLUME: folder,
       PATH: `${folder}:${process.env['PATH']}`
     }
   })
-  expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: `server ${file}\n`, stderr: '' })
+  expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: `${printedBefore(file)}server ${file}\n`, stderr: '' })
   return readNodeConfig(file, await readFile(file, 'utf8'))
 }
 
@@ -218,7 +219,7 @@ describe('the manifests', () => {
   test('ask for life where the process answers, and for readiness where the broker does', () => {
     const { startupProbe, livenessProbe, readinessProbe } = broker()
     const paths = [startupProbe, livenessProbe, readinessProbe].map(({ httpGet }) => httpGet.path)
-    expect(paths).toEqual(['/healthz', '/healthz', '/readyz'])
+    expect(paths).toEqual(['/healthz', '/healthz', '/caught-up'])
     expect(livenessProbe.periodSeconds * livenessProbe.failureThreshold).toBeGreaterThanOrEqual(30)
   })
 
@@ -232,6 +233,12 @@ describe('the manifests', () => {
 })
 
 describe('a pod', () => {
+  test('runs recover-quorum once before its start when its volume has a request', async () => {
+    await writeFile(join(folder, 'recover-quorum'), '--accept-loss\n')
+    await configOf(0, (file) => `recover-quorum ${file} --accept-loss\n`)
+    expect(await readdir(folder)).not.toContain('recover-quorum')
+  })
+
   test.each([0, 1, 2])('gregor-%d gets its node id and its address from its name', async (ordinal) => {
     const config = await configOf(ordinal)
     expect(config).toMatchObject({

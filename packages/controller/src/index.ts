@@ -21,5 +21,6 @@ export {
 } from './raft/raft-storage.ts'
 export type { BalanceReport, PlannedMove } from './balance/report.ts'
 export type { ReportedDir } from './core/balance/replica-loads.ts'
+export { planRecovery, type RecoveryPlan } from './quorum/recover-quorum.ts'
 export type { TakenOver } from './quorum/kafka-metadata.ts'
 export { controllerMetrics } from './metrics.ts'

@@ -150,6 +150,8 @@ export interface ControllerNode {
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
+  /** Why the quorum cannot elect a leader without an operator, and what to do; undefined = this node knows no such reason. */
+  readonly whyQuorumIsLost: string | undefined
   /** What the balancer does and would do; undefined while another node is the active controller. */
   balance(): Promise<BalanceReport> | undefined
   readonly client: ControllerClient

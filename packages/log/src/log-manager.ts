@@ -166,12 +166,25 @@ class FileLogManager implements LogManager {
   }
 
   async setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
+    const aside = await this.#setAside(topicId, partition, damagedFolder)
+    if (aside !== undefined) this.#context.settings.metrics.counter(logMetrics.repairs).inc()
+    return aside
+  }
+
+  setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
+    return this.#setAside(topicId, partition, strayFolder)
+  }
+
+  async #setAside(
+    topicId: TopicId,
+    partition: PartitionIndex,
+    suffix: typeof strayFolder
+  ): Promise<string | undefined> {
     let aside: string | undefined
     await this.#undisturbed(topicId, partition, async () => {
       for (const { dir, name } of this.#placesOf(topicId, partition)) {
         await this.#abandon(dir, name, { topicId, partition })
-        aside = await dir.setAside(name, { suffix: damagedFolder, delayMs: undefined })
-        this.#context.settings.metrics.counter(logMetrics.repairs).inc()
+        aside = await dir.setAside(name, { suffix, delayMs: undefined })
       }
     })
     return aside

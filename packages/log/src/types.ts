@@ -342,6 +342,8 @@ export interface LogManager {
    * with the new path; undefined when there is no such log.
    */
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
+  /** As `setAsideDamaged`, for an intact log that belongs to no partition of this broker. */
+  setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Describes every log dir, in the order of `log.dirs`. */
   describeDirs(): Promise<LogDirDescription[]>
   /**

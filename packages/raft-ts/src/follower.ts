@@ -35,12 +35,13 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 
 /**
  * The leader lives. It knows that this log agrees up to `commit`; when the log is shorter, it was lost since then, and the
- * leader is told so.
+ * leader is told so. An older disk may also have come back with entries that were never committed, so the commit index counts only
+ * once the log ends with an entry of this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message
   if (commit > core.log.lastIndex()) refuse(core, from, { index: commit, term: message.term })
-  else core.log.commitTo(commit)
+  else if (core.log.lastTerm() === message.term) core.log.commitTo(commit)
   send(core, { type: 'heartbeatResponse', to: from, context })
 }
 

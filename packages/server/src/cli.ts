@@ -1,6 +1,7 @@
 import { addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
+import type { RecoverOptions } from './recover/command.ts'
 import { version } from './version.ts'
 
 /** The exit code for an invalid command line. */
@@ -54,6 +55,17 @@ export function gregorProgram(): Command {
     .action(async (options: DevOptions) => {
       const { runDevCluster } = await import('./dev/command.ts')
       process.exitCode = await runDevCluster(options, (line) => console.log(line))
+    })
+  program
+    .command('recover-quorum')
+    .description('make a stopped controller the only voter, after most voters have lost their disks')
+    .argument('<file>', 'the server.properties of a controller that still has its metadata log')
+    .option('--dry-run', 'only show what may be lost; the controller may be running')
+    .option('--accept-loss', 'recover even if a majority of the voters may still have their disks')
+    .option('--json', 'print one JSON document')
+    .action(async (file: string, options: RecoverOptions) => {
+      const { runRecoverQuorum } = await import('./recover/command.ts')
+      process.exitCode = await runRecoverQuorum(file, options)
     })
   addMigrate(program, async (options) => (await import('./migrate-command.ts')).runMigrate(options))
   addOperatorCommands(program)

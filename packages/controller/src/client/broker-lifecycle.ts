@@ -12,6 +12,7 @@ import type {
   BrokerMessageInput,
   ControllerMessage,
   HeartbeatReply,
+  LogEndsInput,
   PeerStream,
   Refused,
   RegisterInput
@@ -30,6 +31,8 @@ export interface BrokerLifecycleOptions {
   /** Whether it has no room for records of producers. */
   readonly lacksRoom: () => boolean
   readonly isCordoned: () => boolean
+  /** The ends of its logs if the controller is waiting for them, given that it has applied this index. */
+  readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   /** `broker.heartbeat.interval.ms` */
@@ -68,6 +71,8 @@ export class BrokerSession implements BrokerLifecycle {
   #timer: Timer | undefined
   #shutdown: ((letGo: boolean) => void) | undefined
   #retryMs: number = retryMs.least
+  /** The session on which the log ends were sent. */
+  #reportedOn: Session | undefined
   #started = false
   #stopped = false
 
@@ -217,11 +222,16 @@ export class BrokerSession implements BrokerLifecycle {
     // While there is no controller, the timer is for the next attempt.
     if (this.#session === undefined) return
     const wantShutdown = this.#shutdown !== undefined
+    const applied = appliedIndex()
+    const mayReport = this.#reportedOn !== this.#session && applied >= this.#epoch
+    const logEnds = mayReport ? this.#options.awaitedLogEnds?.(applied) : undefined
+    if (logEnds !== undefined) this.#reportedOn = this.#session
     this.#skew.asked(clock.monotonicMs())
     this.#session.send({
       heartbeat: {
         brokerEpoch: this.#epoch,
-        appliedIndex: appliedIndex(),
+        appliedIndex: applied,
+        logEnds,
         wantShutdown,
         lacksRoom: lacksRoom(),
         cordoned: isCordoned()

@@ -11,7 +11,7 @@ import {
   type Clock,
   type Random
 } from '@gregor/base'
-import { ErrorCode, errorInfo, ProtocolError, Reader, Writer, type Api } from '@gregor/protocol'
+import { ApiKey, ErrorCode, errorInfo, ProtocolError, Reader, Writer, type Api } from '@gregor/protocol'
 import {
   defaultPeerLimits,
   PeerError,
@@ -39,6 +39,8 @@ export interface ControllerClientOptions {
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   /** The active controller itself does not answer: the quorum may need another leader. */
   readonly suspectLeader: () => void
+  /** Why no active controller will be elected, if that is known. */
+  readonly whyQuorumIsLost?: () => string | undefined
   readonly clock: Clock
   readonly random: Random
   /** `request.timeout.ms` */
@@ -76,7 +78,9 @@ class RetryingControllerClient implements ControllerClient {
       const message = `The request has ${forward.body.length} bytes, but the controller accepts at most ${forwardBytesMax}: split it`
       throw new ProtocolError(ErrorCode.POLICY_VIOLATION, message)
     }
-    const answer = await this.#ask(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain })
+    // Operators ask this one to find out what is wrong.
+    const whyGiveUp = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
+    const answer = await this.#ask(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, whyGiveUp })
     const body = answer.forward?.body
     if (body === undefined) throw refusedError(api.name, answer)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
@@ -129,7 +133,8 @@ class RetryingControllerClient implements ControllerClient {
   }
 
   /** Sends a request to the active controller until it answers. Retries only after NOT_CONTROLLER. */
-  async #ask(request: () => CallRequestInput, { what, timeoutMs, onSentAgain }: Asking): Promise<CallResponse> {
+  async #ask(request: () => CallRequestInput, asking: Asking): Promise<CallResponse> {
+    const { what, timeoutMs, onSentAgain, whyGiveUp } = asking
     const { clock, leader } = this.#options
     const deadlineMs = clock.monotonicMs() + timeoutMs
     let last = 'the leader of the quorum is unknown'
@@ -138,6 +143,8 @@ class RetryingControllerClient implements ControllerClient {
     for (;;) {
       const leftMs = deadlineMs - clock.monotonicMs()
       if (leftMs <= 0) throw unavailable(what, timeoutMs, last)
+      const reason = whyGiveUp?.()
+      if (reason !== undefined) throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, reason)
       const controller = hint === NO_BROKER ? leader.leader : hint
       hint = NO_BROKER
       if (sent) onSentAgain?.()
@@ -183,6 +190,8 @@ class RetryingControllerClient implements ControllerClient {
 
 interface Asking extends Pick<ForwardOptions, 'onSentAgain'> {
   readonly what: string
+  /** Returns a reason when waiting for a controller is hopeless. */
+  readonly whyGiveUp?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }
 

@@ -1,4 +1,11 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
+import type { LogEnd } from '@gregor/rpc'
+
+/** The ends of a broker's logs, as it reported them at `heardMs`. */
+export interface ReportedLogEnds {
+  readonly heardMs: number
+  readonly logs: readonly LogEnd[]
+}
 
 /** What the active controller remembers of a live incarnation outside of the metadata log. */
 export interface BrokerSession {
@@ -13,6 +20,8 @@ export interface BrokerSession {
   lacksRoom: boolean
   /** All its log dirs are cordoned: it gets no replicas that nobody assigned to it by name (KIP-1066). */
   cordoned: boolean
+  /** Reported only after a recovery of the quorum. */
+  logEnds?: ReportedLogEnds
 }
 
 /** Sessions are lost with the leadership of the quorum; a new active controller starts a new one for every broker. */
@@ -20,12 +29,12 @@ export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, BrokerSession>()
 
   open(broker: BrokerId, epoch: BrokerEpoch, nowMs: number): BrokerSession {
-    const session = {
+    const session: BrokerSession = {
       epoch,
       openedMs: nowMs,
       heardMs: nowMs,
       appliedIndex: 0,
-      catchUpIndex: epoch as number,
+      catchUpIndex: epoch,
       lacksRoom: false,
       cordoned: false
     }

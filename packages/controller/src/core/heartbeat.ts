@@ -1,9 +1,18 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
-import type { BrokerRegistration, MetadataRecord } from '@gregor/metadata'
+import {
+  type BrokerRegistration,
+  isComparingReplicas,
+  stateSinceRecoveryRecord,
+  isUncheckedSinceRecovery,
+  type MetadataRecord,
+  recoveryIndex
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import type { LogEnds } from '@gregor/rpc'
 import type { BrokerSession } from './broker-sessions.ts'
 import { startShutdown, unfence } from './fencing.ts'
 import { lastIndexOf, refusal, type Outcome, type Refusal } from './outcome.ts'
+import { compareReplicas } from './quorum/compare-replicas.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
 /** A heartbeat of a broker. */
@@ -17,6 +26,7 @@ export interface HeartbeatRequest {
   readonly lacksRoom: boolean
   /** All its log dirs are cordoned. */
   readonly cordoned: boolean
+  readonly logEnds?: LogEnds | undefined
 }
 
 export type HeartbeatResponse =
@@ -41,12 +51,26 @@ export function heartbeat(
   session.appliedIndex = Math.max(session.appliedIndex, appliedIndex)
   session.lacksRoom = request.lacksRoom
   session.cordoned = request.cordoned
+  if (broker.fenced && !request.wantShutdown && isComparingReplicas(state.image)) {
+    // Earlier versions report no log ends.
+    const logs =
+      request.logEnds?.logs ??
+      (session.logEnds === undefined && appliedIndex >= Math.max(brokerEpoch, recoveryIndex(state.image))
+        ? []
+        : undefined)
+    if (logs !== undefined) session.logEnds = { heardMs: context.nowMs, logs }
+    return { records: compareReplicas(state, context.nowMs), response: { ok: true, fenced: true, mayShutDown: false } }
+  }
   return request.wantShutdown ? shutDown(state, broker, session, context) : live(state, broker, session)
 }
 
 function live(state: ControllerState, broker: BrokerRegistration, session: BrokerSession): Outcome<HeartbeatResponse> {
-  const back = broker.fenced && session.appliedIndex >= session.catchUpIndex
+  // A broker that ran during a recovery of the quorum keeps its epoch, which is an index of the earlier log.
+  const back =
+    broker.fenced && session.appliedIndex >= session.catchUpIndex && session.appliedIndex >= recoveryIndex(state.image)
   const records = back ? unfence(state, broker) : []
+  if (back && isUncheckedSinceRecovery(state.image, broker.id))
+    records.push(stateSinceRecoveryRecord(broker.id, 'checked'))
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 

@@ -10,9 +10,11 @@ import {
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { whyLevelIsFinal } from './feature-levels.ts'
+import { recallStorage, rememberStorage } from './former-storage.ts'
 import { giveWay, type KafkaRun, wrongFolders } from './from-kafka.ts'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
+import { cancelVacancy } from './quorum/vacancies.ts'
 import { canLead, type ControllerState, type OperationContext } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
@@ -65,7 +67,11 @@ export function registerBroker(
   if (refused !== undefined) return { records: [], response: { type: 'refused', refusal: refused } }
   const epoch = BrokerEpoch(context.index)
   const registration = registrationOf(request, epoch)
-  const records: MetadataRecord[] = [{ type: 'registerBroker', registration }, ...distrust(state, request, known)]
+  const records: MetadataRecord[] = [
+    { type: 'registerBroker', registration },
+    ...distrust(state, request, known),
+    ...cancelVacancy(state.image, brokerId)
+  ]
   return { records, response: { type: 'registered', brokerEpoch: epoch } }
 }
 
@@ -100,7 +106,7 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 /**
  * A broker with a new data folder has lost its logs; after an unclean shutdown it has lost what was not flushed. In both cases
  * it is no longer eligible to lead, until it is in sync again. Topics that flush before they acknowledge lose nothing in an
- * unclean shutdown.
+ * unclean shutdown. A broker that is back with an earlier folder is eligible again where nobody has led since it left.
  */
 function distrust(
   state: ControllerState,
@@ -113,9 +119,19 @@ function distrust(
   if (!wiped && !unclean) return []
   const rules = topicRules(state.image, state.config)
   const mayLead = (broker: BrokerId): boolean => broker !== brokerId && canLead(state, broker)
-  const records: MetadataRecord[] = []
+  const former = wiped ? recallStorage(state.image, brokerId, storageId) : undefined
+  const records: MetadataRecord[] = wiped ? [...former!.forget, ...rememberStorage(state.image, known)] : []
   for (const partition of state.image.partitionsOf(brokerId)) {
     const topic = rules(partition.topic)
+    const replica = former?.replicaOf(partition)
+    if (replica !== undefined) {
+      const list = replica.eligible ? 'elr' : 'lastKnownElr'
+      const restored = { ...partition, [list]: [...new Set([...partition[list], brokerId])] }
+      const isComplete = topic.flushBeforeAck || replica.brokerEpoch === previousBrokerEpoch
+      const change = { newVersion: true, untrusted: isComplete ? undefined : brokerId }
+      records.push(changePartition(restored, change, partitionRules(state.image, restored, topic, mayLead))!)
+      continue
+    }
     if (!wiped && topic.flushBeforeAck) continue
     const change = wiped ? { wiped: brokerId } : { untrusted: brokerId }
     const record = changePartition(partition, change, partitionRules(state.image, partition, topic, mayLead))

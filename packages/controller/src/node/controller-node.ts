@@ -13,7 +13,9 @@ import type { BrokerConfig } from '@gregor/config'
 import {
   decodeMetadataBatch,
   encodeMetadataBatch,
+  isComparingReplicas,
   MetadataStore,
+  recoveryIndex,
   supportedFeatures,
   unsupportedFeature,
   type Endpoint,
@@ -25,6 +27,7 @@ import type {
   BrokerRequest,
   CallRequest,
   CallResponseInput,
+  LogEndInput,
   PeerAddress,
   PeerConnection,
   FailureDetector,
@@ -88,7 +91,7 @@ export interface ControllerNodeOptions {
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: the nodes to ask for the quorum when `voters` names no others. Default: none. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /** Whether this node may start a quorum with those at the bootstrap servers. Default: false. */
+  /** The controller role: this node may start a quorum with the bootstrap servers, and replace a removed voter. Default: false. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id when the data folder has it; otherwise the first active controller creates it. */
@@ -111,6 +114,8 @@ export interface ControllerNodeOptions {
   readonly lacksRoom?: () => boolean
   /** Whether all log dirs of this broker are cordoned. */
   readonly isCordoned?: () => boolean
+  /** The ends of the broker's open logs, for elections after a recovery of the quorum. Default: it has none. */
+  readonly logEnds?: () => LogEndInput[]
   /** The connection to another member of the quorum broke. */
   readonly onPeerLost?: (peer: BrokerId) => void
   /** What is in the log dirs of a broker, for balance. Rejects when it does not answer. Default: nothing is balanced. */
@@ -152,6 +157,8 @@ class Node implements ControllerNode {
   readonly #metrics: NodeMetrics
   /** The features that the members of the quorum support: this node, and those that have sent it something. */
   readonly #memberFeatures: Map<BrokerId, string>
+  /** The directories with which the other members run, if their versions report that. */
+  readonly #memberDirectories = new Map<BrokerId, string | undefined>()
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
   #awaitedWarning: Timer | undefined
@@ -198,6 +205,10 @@ class Node implements ControllerNode {
       appliedIndex: options.appliedIndex ?? (() => this.#image.appliedIndex),
       lacksRoom: options.lacksRoom ?? (() => false),
       isCordoned: options.isCordoned ?? (() => false),
+      awaitedLogEnds: (index) =>
+        isComparingReplicas(this.#image) && index >= recoveryIndex(this.#image)
+          ? { logs: options.logEnds?.() ?? [] }
+          : undefined,
       leader: this.#tracker,
       linkTo,
       heartbeatIntervalMs: config.values['broker.heartbeat.interval.ms'],
@@ -211,6 +222,7 @@ class Node implements ControllerNode {
       leader: this.#tracker,
       linkTo,
       suspectLeader: () => this.#raft.suspectLeader(),
+      whyQuorumIsLost: () => this.whyQuorumIsLost,
       clock: options.clock,
       random: options.random,
       requestTimeoutMs: config.values['request.timeout.ms']
@@ -253,6 +265,10 @@ class Node implements ControllerNode {
 
   get quorumStatus(): RaftStatus | undefined {
     return this.#raft.status
+  }
+
+  get whyQuorumIsLost(): string | undefined {
+    return this.#membership.whyQuorumIsLost
   }
 
   get lifecycle(): BrokerLifecycle {
@@ -300,6 +316,7 @@ class Node implements ControllerNode {
         onFailure
       },
       timing: raftTiming(config.values),
+      hasOtherDirectory: (member) => this.#hasOtherDirectory(BrokerId(member)),
       detector,
       snapshotIntervalBytes: config.values['metadata.log.max.record.bytes.between.snapshots'],
       clock,
@@ -309,10 +326,19 @@ class Node implements ControllerNode {
     })
   }
 
+  #hasOtherDirectory(member: BrokerId): boolean {
+    const running = this.#memberDirectories.get(member)
+    const recorded = this.#image.quorumMembers.get(member)?.directoryId ?? ''
+    return running !== undefined && recorded !== '' && running !== recorded
+  }
+
   #createTransport(): MembersTransport {
     const { server, scheduler, logger } = this.#options
     const onConnected = (connection: PeerConnection): void => this.#membership.introduce(connection)
-    const onGreeted = (member: BrokerId, features: string): void => void this.#memberFeatures.set(member, features)
+    const onGreeted = ({ nodeId, features = '', directoryId }: PeerIdentity): void => {
+      this.#memberFeatures.set(BrokerId(nodeId), features)
+      this.#memberDirectories.set(BrokerId(nodeId), directoryId)
+    }
     return new MembersTransport({ book: this.#book, server, scheduler, logger, onGreeted, onConnected })
   }
 

@@ -12,6 +12,7 @@ import {
   type QuorumView,
   type VoterKey
 } from '../core/quorum/membership.ts'
+import { leavesVacancy, vacancies } from '../core/quorum/vacancies.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import type { ActiveController } from './active-controller.ts'
 
@@ -52,8 +53,8 @@ export class QuorumChanges {
     request: JoinQuorumRequest,
     peer: PeerIdentity
   ): Promise<{ readonly term: number } | Refusal> {
-    const { directoryId, host, port, caughtUp } = request
-    const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp }
+    const { directoryId, host, port, caughtUp, fillsVacancy } = request
+    const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp, fillsVacancy }
     return this.#inTurn(async () => {
       if (request.nodeId !== peer.nodeId) return refusal(ErrorCode.INVALID_REQUEST, 'A node can only join as itself')
       const twin = await this.#liveDuplicate(joiner, peer)
@@ -132,6 +133,8 @@ export class QuorumChanges {
 
   #lives(nodeId: BrokerId): boolean {
     if (nodeId === this.#options.nodeId) return true
+    // Only a broker that has stopped can be unregistered.
+    if (leavesVacancy(this.#options.image, nodeId) && !this.#options.image.brokers.has(nodeId)) return false
     // A new leader has not heard from any node yet, but brokers that do not answer are being probed.
     if (this.#options.image.brokers.get(nodeId)?.fenced === true) return false
     const member = this.#options.raft.status?.members.find(({ id }) => id === nodeId)
@@ -146,7 +149,7 @@ export class QuorumChanges {
 
   #view(): QuorumView {
     const { nodeId, raft, image } = this.#options
-    return { leaderId: nodeId, conf: raft.confState!, members: image.quorumMembers }
+    return { leaderId: nodeId, conf: raft.confState!, members: image.quorumMembers, vacancies: vacancies(image) }
   }
 
   /** Takes one step after the other until none is left. */
@@ -163,7 +166,7 @@ export class QuorumChanges {
       if (step.type === 'done') return undefined
       if (step.type === 'refused') return step.refusal
       logger.info(step.type === 'change' ? step.step : step.record, 'the quorum changes')
-      const refused = await (step.type === 'change' ? this.#change(step.step) : this.#record(active, step.record))
+      const refused = await (step.type === 'change' ? this.#change(step.step) : this.#record(active, step))
       if (refused !== undefined) return refused
     }
     return refusal(
@@ -191,9 +194,10 @@ export class QuorumChanges {
 
   async #record(
     active: ActiveController,
-    record: Extract<MembershipStep, { type: 'record' }>['record']
+    { record, together }: Extract<MembershipStep, { type: 'record' }>
   ): Promise<Refusal | undefined> {
-    const result = await this.#within(active.run(() => ({ records: [record], response: undefined })))
+    const records = together === undefined ? [record] : [record, together]
+    const result = await this.#within(active.run(() => ({ records, response: undefined })))
     return result === undefined || result.ok ? undefined : result.refusal
   }
 

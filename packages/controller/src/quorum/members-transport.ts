@@ -1,5 +1,5 @@
 import { BrokerId, type Logger, type Scheduler } from '@gregor/base'
-import type { PeerConnection, PeerHandlers, PeerServer } from '@gregor/rpc'
+import type { PeerConnection, PeerHandlers, PeerIdentity, PeerServer } from '@gregor/rpc'
 import type { NodeId, RaftMessage } from 'raft-ts'
 import { createPeerRaftTransport } from '../raft/peer-raft-transport.ts'
 import type { RaftTransport, RaftTransportHandlers } from '../raft/raft-transport.ts'
@@ -12,8 +12,8 @@ export interface MembersTransportOptions {
   readonly server: PeerServer
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** A member has connected to send messages, and tells the features that it supports. */
-  readonly onGreeted: (member: BrokerId, features: string) => void
+  /** A member has connected to send messages. */
+  readonly onGreeted: (member: PeerIdentity) => void
   /** This connection is about to send messages to a node for the first time. */
   readonly onConnected: (connection: PeerConnection) => void
 }
@@ -37,7 +37,7 @@ export class MembersTransport implements RaftTransport {
     this.#options = options
     options.server.register({
       raft: (stream, peer) => {
-        options.onGreeted(BrokerId(peer.nodeId), peer.features ?? '')
+        options.onGreeted(peer)
         const link = this.#handlers === undefined || this.#stopped ? undefined : this.#link(peer.nodeId)
         if (link !== undefined) return link.accept(stream, peer)
         stream.listen({ onMessage: () => {}, onEnd: () => {} })

@@ -1,6 +1,10 @@
-import { asError, BrokerId, type Scheduler, type Timer } from '@gregor/base'
-import type { MetadataImage } from '@gregor/metadata'
+import { asError, BrokerId, type Logger, type Scheduler, type Timer } from '@gregor/base'
+import type { MetadataImage, QuorumMember } from '@gregor/metadata'
 import { noNode } from 'raft-ts'
+import { isDraining } from '../core/draining.ts'
+import type { QuorumState } from '../core/quorum/bootstrap.ts'
+import { recoveryAdvice, whyQuorumIsLost } from '../core/quorum/lost-quorum.ts'
+import { vacancies } from '../core/quorum/vacancies.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import { backOffMs } from './back-off.ts'
 import type { QuorumClient } from './quorum-client.ts'
@@ -10,22 +14,31 @@ export interface MembershipMonitorOptions {
   readonly nodeId: BrokerId
   readonly directoryId: string
   readonly address: () => { readonly host: string; readonly port: number }
+  /** This node has the controller role. */
+  readonly mayBootstrap: boolean
   readonly raft: RaftDriver
   readonly image: MetadataImage
   readonly quorumClient: QuorumClient
   readonly pause: WakeablePause
   readonly onFailure: (error: Error) => void
   readonly scheduler: Scheduler
+  readonly logger: Logger
 }
 
 /** A member that has had no leader in several checks asks whether it is still a member. */
 const leaderCheck = { everyMs: 1_000, looks: 3 }
+/** While there is no leader, every so many rounds of questions log a warning: about once a minute. */
+const roundsPerWarning = 20
 
 /** Keeps this node a working member of the quorum: it votes when it may, its address is known, and it has a leader. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
+  #leaderlessRounds = 0
+  #whyLost: string | undefined
+  /** By this index, according to another node, this directory was replaced or the quorum was recovered. */
+  #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
 
@@ -50,16 +63,53 @@ export class MembershipMonitor {
     this.#timer?.cancel()
   }
 
+  get whyQuorumIsLost(): string | undefined {
+    return this.#options.raft.leaderId === noNode ? this.#whyLost : undefined
+  }
+
+  /** Another node has reported its state, which may show that this directory was replaced while it was away. */
+  heard({ members, applied, recoveryIndex = 0 }: QuorumState): void {
+    this.outdatedBefore(recoveryIndex)
+    const member = members.find(({ nodeId }) => nodeId === this.#options.nodeId)
+    if (applied !== undefined && this.#isOtherDirectory(member)) this.outdatedBefore(applied.index)
+  }
+
+  /** This node must not vote or lead before it has applied `index`. */
+  outdatedBefore(index: number): void {
+    if (index <= this.#replacedAt) return
+    this.#replacedAt = index
+    this.#suspendWhileReplaced()
+  }
+
   /**
    * Changes were applied. Once they include the record of this folder, a majority has removed the vote of the earlier one, and
    * everything that it may have acknowledged is here: this node may vote. It does so before it knows that it is a voter again,
    * because the others may already count on it, and could not elect a leader without it.
    */
   applied(): void {
-    const shouldVote = this.#shouldVote()
-    if (shouldVote === undefined) return
+    this.#suspendWhileReplaced()
+    if (this.#shouldVote() === undefined) return
     this.#options.raft.becomeVoting()
-    if (shouldVote && !this.#votes()) void this.#askToVote()
+    if (this.#wantsVote()) void this.#askToVote()
+  }
+
+  /** A directory that returns after the node has run with another one does not know what that one promised. */
+  #suspendWhileReplaced(): void {
+    const { raft, image, nodeId } = this.#options
+    raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
+  }
+
+  #isOtherDirectory(member: QuorumMember | undefined): boolean {
+    return member !== undefined && member.directoryId !== '' && member.directoryId !== this.#options.directoryId
+  }
+
+  #wantsVote(): boolean {
+    return (this.#shouldVote() === true || this.#fillsVacancy()) && !this.#votes()
+  }
+
+  #fillsVacancy(): boolean {
+    const { mayBootstrap, image, nodeId } = this.#options
+    return mayBootstrap && this.#shouldVote() === false && vacancies(image).length > 0 && !isDraining(image, nodeId)
   }
 
   /** Whether this folder should vote, according to the metadata; undefined = the folder is not recorded. */
@@ -79,8 +129,9 @@ export class MembershipMonitor {
     if (this.#askingToVote) return
     this.#askingToVote = true
     const { raft, quorumClient, pause } = this.#options
-    for (let round = 0; !this.#stopped && this.#shouldVote() === true && !this.#votes(); round++) {
-      if (raft.leaderId !== noNode) await quorumClient.askToJoin(BrokerId(raft.leaderId), { caughtUp: true })
+    for (let round = 0; !this.#stopped && this.#wantsVote(); round++) {
+      const request = { caughtUp: true, fillsVacancy: this.#fillsVacancy() }
+      if (raft.leaderId !== noNode) await quorumClient.askToJoin(BrokerId(raft.leaderId), request)
       await pause.wait(backOffMs(round))
     }
     this.#askingToVote = false
@@ -89,18 +140,22 @@ export class MembershipMonitor {
   /**
    * Joins again when necessary. A member that was down when it was removed does not know that, and receives nothing. Others are
    * led but not recorded, because a leader died between the two steps, or have a new address. An unnecessary request does no
-   * harm. A folder that was replaced by another one of the same node does not ask.
+   * harm. A directory that was replaced by another one of the same node asks only when a leader sends it the log.
    */
   async #look(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
     this.#leaderless = raft.leaderId === noNode ? this.#leaderless + 1 : 0
     if (this.#leaderless === 0) {
+      this.#leaderlessRounds = 0
+      this.#whyLost = undefined
       if (this.#isRecordedWrongly()) await quorumClient.askToJoin(BrokerId(raft.leaderId), { caughtUp: false })
       return
     }
     if (this.#leaderless < leaderCheck.looks) return
     this.#leaderless = 0
-    const informed = [...(await quorumClient.askAll()).values()].filter(({ members }) => members.length > 0)
+    const states = await quorumClient.askAll()
+    this.#examine(states)
+    const informed = [...states.values()].filter(({ members }) => members.length > 0)
     const replaced = informed.some(({ members }) =>
       members.some((member) => member.nodeId === nodeId && member.directoryId !== directoryId)
     )
@@ -108,12 +163,28 @@ export class MembershipMonitor {
     for (const id of quorumClient.likelyControllers) await quorumClient.askToJoin(id, { caughtUp: false })
   }
 
-  /** Whether the metadata lack this node, or have another address of this folder. */
+  /** Finds out whether waiting for a leader is hopeless, and logs what to do. */
+  #examine(states: ReadonlyMap<BrokerId, QuorumState>): void {
+    const { raft, image, logger } = this.#options
+    if (raft.leaderId !== noNode) return
+    const voters = raft.confState!.voters.map(BrokerId)
+    const why = whyQuorumIsLost(image, voters, states)
+    const isDue = ++this.#leaderlessRounds % roundsPerWarning === 0
+    if (why !== undefined && (isDue || why !== this.#whyLost))
+      logger.error({ voters }, `the quorum has no leader: ${why}`)
+    else if (isDue) {
+      const advice = `start a majority of the voters. If most have lost their disks, ${recoveryAdvice}`
+      logger.warn({ voters, responding: [...states.keys()] }, `the quorum has no leader: ${advice}`)
+    }
+    this.#whyLost = why
+  }
+
+  /** Whether the metadata lack this node, or have another directory or address of it. */
   #isRecordedWrongly(): boolean {
     const { nodeId, directoryId, image, address } = this.#options
     const member = image.quorumMembers.get(nodeId)
     if (member === undefined) return image.quorumMembers.size > 0
     const { host, port } = address()
-    return member.directoryId === directoryId && (member.host !== host || member.port !== port)
+    return member.directoryId !== directoryId || member.host !== host || member.port !== port
   }
 }

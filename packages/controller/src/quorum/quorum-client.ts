@@ -1,6 +1,7 @@
 import { addressText, BrokerId, NO_BROKER, type Logger } from '@gregor/base'
 import {
   anyNode,
+  type AppliedMetadata,
   PeerError,
   type CallRequestInput,
   type CallResponse,
@@ -21,6 +22,10 @@ export interface QuorumClientOptions {
   readonly address: () => { readonly host: string; readonly port: number }
   readonly book: AddressBook
   readonly logger: Logger
+  /** The index of the last recovery of the quorum that this node has applied. Default: there was none. */
+  readonly recoveryIndex?: () => number
+  /** Called with each state that another node reports. */
+  readonly onHeard?: (state: QuorumState) => void
 }
 
 const stateDeadlineMs = 1_000
@@ -105,9 +110,12 @@ export class QuorumClient {
   }
 
   /** Asks a possible active controller to admit this node; undefined = there was no answer. */
-  askToJoin(id: BrokerId, { caughtUp }: { readonly caughtUp: boolean }): Promise<CallResponse | undefined> {
+  askToJoin(
+    id: BrokerId,
+    request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
+  ): Promise<CallResponse | undefined> {
     const { nodeId, directoryId, address } = this.#options
-    return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), caughtUp } }, joinDeadlineMs)
+    return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, joinDeadlineMs)
   }
 
   /** Asks a node for its copy of Apache Kafka's metadata; undefined = there was no answer, or it has none. */
@@ -116,21 +124,35 @@ export class QuorumClient {
     return answer?.quorumState?.kafkaMetadata?.records
   }
 
-  /** Tells a node the address of this one before messages are sent to it. */
-  introduce(connection: PeerConnection): void {
-    connection.call(this.#stateRequest(), { deadlineMs: stateDeadlineMs }).catch(() => {})
+  /** Asks a node for the metadata that it has applied; undefined = there was no response. */
+  async askAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
+    const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), recordsDeadlineMs)
+    return answer?.quorumState?.appliedMetadata
   }
 
-  #stateRequest(wishes: { readonly wantsKafkaRecords?: true } = {}): CallRequestInput {
+  /** Tells a node the address of this one before messages are sent to it. */
+  introduce(connection: PeerConnection): void {
+    connection.call(this.#stateRequest(), { deadlineMs: stateDeadlineMs }).then(
+      (answer) => answer.quorumState && this.#options.onHeard?.(stateOf(answer.quorumState)),
+      () => {}
+    )
+  }
+
+  #stateRequest(
+    wishes: { readonly wantsKafkaRecords?: true; readonly wantsAppliedRecords?: true } = {}
+  ): CallRequestInput {
     const { directoryId, address } = this.#options
-    return { quorumState: { directoryId, ...address(), ...wishes } }
+    return {
+      quorumState: { directoryId, ...address(), recoveryIndex: this.#options.recoveryIndex?.() ?? 0, ...wishes }
+    }
   }
 
   /** Records an answer; returns the id of the node. */
   #hear(answer: CallResponse | undefined, answers: Map<BrokerId, QuorumState>): BrokerId | undefined {
     if (answer?.quorumState === undefined || answer.quorumState.nodeId === this.#options.nodeId) return undefined
-    const state = stateOf(answer.quorumState)
+    const state = { ...stateOf(answer.quorumState), leads: answer.leaderId === answer.quorumState.nodeId }
     answers.set(state.nodeId, state)
+    this.#options.onHeard?.(state)
     if (answer.leaderId >= 0) this.#leader = BrokerId(answer.leaderId)
     for (const member of [...state.firstVoters, ...state.members]) this.#options.book.learn(member)
     return state.nodeId
@@ -181,6 +203,7 @@ function stateOf({
   members,
   founders,
   kafkaMetadata,
+  appliedMetadata,
   ...state
 }: QuorumStateResponse): QuorumState {
   const known = { firstVoters: firstVoters.map(memberOf), members: members.map(memberOf) }
@@ -189,7 +212,8 @@ function stateOf({
     ...known,
     nodeId: BrokerId(nodeId),
     founders: founders.map(BrokerId),
-    kafkaPosition: kafkaMetadata
+    kafkaPosition: kafkaMetadata,
+    applied: appliedMetadata && { term: appliedMetadata.term, index: appliedMetadata.index }
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type Metrics,
   type Scheduler
 } from '@gregor/base'
-import type { MetadataImage, QuorumMember } from '@gregor/metadata'
+import { encodeMetadataBatch, type MetadataStore, type QuorumMember, recoveryIndex } from '@gregor/metadata'
 import {
   anyNode,
   type PeerAddress,
@@ -19,6 +19,7 @@ import {
 } from '@gregor/rpc'
 import { noNode, type HardState, type Snapshot, votersOnly } from 'raft-ts'
 import { decideBootstrap } from '../core/quorum/bootstrap.ts'
+import { recoveryAdvice } from '../core/quorum/lost-quorum.ts'
 import { controllerMetrics } from '../metrics.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import type { LostRaftLog, QuorumOrigin, RaftStorage } from '../raft/raft-storage.ts'
@@ -35,7 +36,7 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
-  /** Used without `voters`: this node is a controller, and may start a quorum with those at the bootstrap servers. */
+  /** This node has the controller role: it may fill a vacancy, and without `voters` start a quorum with the bootstrap servers. */
   readonly mayBootstrap: boolean
   /** The address of this node for the others. */
   readonly address: () => { readonly host: string; readonly port: number }
@@ -43,7 +44,7 @@ export interface QuorumMembershipOptions {
   readonly takenOver?: TakenOver | undefined
   readonly storage: RaftStorage
   readonly raft: RaftDriver
-  readonly image: MetadataImage
+  readonly image: MetadataStore
   readonly book: AddressBook
   /** The metadata log was lost, and the other nodes know this one by another directory id from now on. */
   readonly onReadmitted: () => Promise<void>
@@ -71,7 +72,11 @@ export class QuorumMembership {
   constructor(options: QuorumMembershipOptions) {
     this.#options = options
     this.#pause = new WakeablePause(options.scheduler)
-    this.#quorumClient = new QuorumClient(options)
+    this.#quorumClient = new QuorumClient({
+      ...options,
+      recoveryIndex: () => recoveryIndex(options.image),
+      onHeard: (state) => this.#monitor.heard(state)
+    })
     this.#monitor = new MembershipMonitor({ ...options, quorumClient: this.#quorumClient, pause: this.#pause })
     this.#losses = options.metrics.counter(controllerMetrics.metadataLogLosses)
     this.#loaded = new Promise((resolve) => {
@@ -115,6 +120,7 @@ export class QuorumMembership {
     await this.#loaded
     const { book, directoryId, image, raft } = this.#options
     book.learn({ nodeId, host: request.host, port: request.port })
+    this.#monitor.outdatedBefore(request.recoveryIndex)
     const isNews = this.#quorumClient.heard.get(BrokerId(nodeId))?.directoryId !== request.directoryId
     if (isNews && nodeId !== this.#options.nodeId) this.#pause.wake()
     const copy = this.#options.takenOver?.metadata
@@ -128,8 +134,19 @@ export class QuorumMembership {
       firstVoters: this.#origin?.firstVoters ?? [],
       members: members.map((member) => ({ ...member, voter: voters.includes(member.nodeId) })),
       founders: this.#founders.map((founder) => founder.nodeId),
-      kafkaMetadata: copy && { epoch: copy.epoch, endOffset: copy.endOffset, records }
+      kafkaMetadata: copy && { epoch: copy.epoch, endOffset: copy.endOffset, records },
+      recoveryIndex: recoveryIndex(image),
+      appliedMetadata: {
+        term: raft.appliedTerm,
+        index: raft.appliedIndex,
+        records: request.wantsAppliedRecords ? encodeMetadataBatch(image.toRecords()) : undefined
+      }
     }
+  }
+
+  /** Why the quorum cannot elect a leader without an operator; undefined = this node knows no such reason. */
+  get whyQuorumIsLost(): string | undefined {
+    return this.#monitor.whyQuorumIsLost
   }
 
   /** Tells a node the address of this one before messages are sent to it. */
@@ -235,7 +252,7 @@ export class QuorumMembership {
   /** For the end of a sentence: the metadata log was lost, perhaps also on other nodes. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
-    return `. If most voters have lost theirs, stop this node and ${this.#lost.remedy}`
+    return `. If most voters have lost theirs, ${recoveryAdvice}. If none has, stop this node and ${this.#lost.remedy}`
   }
 
   /** A folder from another cluster continues there: the voters come from its metadata, not from the config. */
@@ -302,7 +319,8 @@ export class QuorumMembership {
         last = answer?.errorMessage ?? last
       }
       if (isTimeToLog(round)) {
-        logger.warn({ asked: book.contacts, last }, `waiting to be admitted to the quorum${this.#remedy}`)
+        const remedy = this.#remedy || `. If most voters have lost their disks, ${recoveryAdvice}`
+        logger.warn({ asked: book.contacts, last }, `waiting to be admitted to the quorum${remedy}`)
       }
       await this.#pause.wait(backOffMs(round))
       await this.#quorumClient.askAll()

@@ -27,6 +27,7 @@ import {
   type SoftState
 } from 'raft-ts'
 import type { FailureDetector } from '@gregor/rpc'
+import { predatesRecovery } from '../core/quorum/lost-quorum.ts'
 import { PromptCampaigns } from './prompt-campaigns.ts'
 import { Proposals, type ProposalOutcome } from './proposals.ts'
 import { QuorumLiveness } from './quorum-liveness.ts'
@@ -74,6 +75,8 @@ export interface RaftDriverOptions {
   readonly timing: RaftTiming
   /** Bytes of entries after a snapshot that trigger the next one. */
   readonly snapshotIntervalBytes: number
+  /** Whether a member runs with another directory than the applied metadata has for it. */
+  readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -118,6 +121,10 @@ export class RaftDriver {
   #origin: QuorumOrigin | undefined
   #soft: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
   #active = false
+  /** False until it is durable that a joining member has caught up. */
+  #hasJoined = false
+  #suspended = false
+  #voting = false
   #pumping = false
   #resumes = false
   #started = false
@@ -150,6 +157,7 @@ export class RaftDriver {
     const { storage, transport, stateMachine, id, random, timing } = this.#options
     const { firstVoters, joining } = origin
     this.#origin = origin
+    this.#hasJoined = !joining
     this.#log = new MemoryLog({
       ...(firstVoters.length === 0 ? {} : { confState: votersOnly(firstVoters.map(({ nodeId }) => nodeId)) }),
       ...(hardState === undefined ? {} : { hardState }),
@@ -162,8 +170,16 @@ export class RaftDriver {
     const { electionTicks, heartbeatTicks } = timing
     const chance = (below: number): number => random.int(below)
     const times = { electionTicks, heartbeatTicks }
-    this.#node = new RaftNode({ id, log: this.#log, random: chance, ...times, voting: !joining, applyingBytesMax })
+    this.#node = new RaftNode({
+      id,
+      log: this.#log,
+      random: chance,
+      ...times,
+      voting: !joining,
+      applyingBytesMax
+    })
     this.#soft = { leaderId: noNode, role: 'follower', term: this.#node.position().term }
+    this.#voting = !joining
     this.#writer = new RaftWriter({
       storage,
       log: this.#log,
@@ -175,6 +191,7 @@ export class RaftDriver {
       onPeerLost: (peer) => this.#peerLost(peer),
       onSnapshotEnd: (peer, delivered) => this.#snapshotEnded(peer, delivered)
     })
+    this.#updateVoting()
     this.#scheduleTick()
     // A single voter has no others to wait for.
     const { voters } = this.#node.confState()
@@ -199,7 +216,28 @@ export class RaftDriver {
     if (this.#stopped || this.#origin?.joining !== true) return
     const origin = { ...this.#origin, joining: false }
     this.#origin = origin
-    this.#writer.changeOrigin({ origin, done: () => this.#node.setVoting(true) })
+    const done = (): void => {
+      this.#hasJoined = true
+      this.#updateVoting()
+    }
+    this.#writer.changeOrigin({ origin, done })
+  }
+
+  /** While suspended, this member takes no part in elections, and does not lead. */
+  suspendVoting(suspended: boolean): void {
+    if (this.#stopped || suspended === this.#suspended) return
+    this.#suspended = suspended
+    if (this.#origin === undefined) return
+    this.#updateVoting()
+    this.#pumpLater()
+  }
+
+  #updateVoting(): void {
+    const isOutdated = this.#suspended || predatesRecovery(this.#node.position().term, this.#appliedTerm)
+    const voting = this.#hasJoined && !isOutdated
+    if (voting === this.#voting) return
+    this.#voting = voting
+    this.#node.setVoting(voting)
   }
 
   /** Changes the membership; resolves when the change has taken effect, or leadership was lost first. */
@@ -236,6 +274,10 @@ export class RaftDriver {
 
   get appliedIndex(): number {
     return this.#appliedIndex
+  }
+
+  get appliedTerm(): number {
+    return this.#appliedTerm
   }
 
   /** The index that the next proposal of a leader will have. */
@@ -301,11 +343,22 @@ export class RaftDriver {
   #step(messages: readonly RaftMessage[]): void {
     if (this.#stopped) return
     for (const message of messages) {
+      if (this.#isOutdatedVote(message)) continue
       if (message.from === this.#soft.leaderId) this.#ticksWithoutLeader = 0
       this.#liveness.heard(message)
       this.#node.step(message)
+      this.#updateVoting()
     }
     this.#pump()
+  }
+
+  /**
+   * The vote of a directory that has been replaced must not count. A directory that is newer than this node's metadata has a higher
+   * commit index, because it votes only after it has applied its own record.
+   */
+  #isOutdatedVote(message: RaftMessage): boolean {
+    if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
+    return (message.commit ?? 0) < this.#appliedIndex && this.#options.hasOtherDirectory(message.from)
   }
 
   /**
@@ -407,6 +460,7 @@ export class RaftDriver {
     }
     if (entries.length === 0) return
     this.#node.applied(this.#appliedIndex)
+    this.#updateVoting()
     this.#options.listener.onApplied()
     this.#maybeSnapshot()
   }
@@ -461,6 +515,7 @@ export class RaftDriver {
     this.#appliedIndex = index
     this.#appliedTerm = term
     this.#bytesSinceSnapshot = 0
+    this.#updateVoting()
   }
 
   #send(messages: readonly RaftMessage[]): void {

@@ -3,6 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { AddRaftVoterApi } from '@gregor/protocol/messages/add-raft-voter'
 import { DescribeQuorumApi, type DescribeQuorumResponse } from '@gregor/protocol/messages/describe-quorum'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
+import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { TestCluster } from '../support/test-cluster.ts'
 
@@ -370,4 +371,106 @@ test('a node that registers no broker serves the quorum all the same', async () 
   expect([...cluster.active!.image.brokers.keys()]).toEqual([1, 2])
   await cluster.kill(cluster.ids.find((id) => id !== 3)!)
   await cluster.time.until(() => cluster.active !== undefined)
+})
+
+describe('a voter whose broker is removed', () => {
+  async function remove(id: number): Promise<void> {
+    await cluster.kill(id)
+    await cluster.time.until(() => cluster.active?.image.brokers.get(BrokerId(id))?.fenced === true)
+    const options = { timeoutMs: 5_000, from }
+    const answer = await cluster.finish(
+      cluster.node(1).client.forward(UnregisterBrokerApi, 0, { brokerId: id }, options)
+    )
+    expect([answer.errorCode, (await removeVoter(id)).errorCode]).toEqual([0, 0])
+  }
+
+  test.each([[[1, 2, 3]], [[1, 2, 3, 4, 5]]])('is replaced by exactly one of two observers, among %j', async (ids) => {
+    await started(ids)
+    for (const id of [6, 7]) await cluster.add(id, ids)
+    await cluster.untilReady()
+    await remove(3)
+    await cluster.time.pass(10_000)
+    expect(cluster.voterIds()).toHaveLength(ids.length)
+    expect(cluster.voterIds()).not.toContain(3)
+    expect((await described()).observers).toHaveLength(1)
+  })
+
+  test('is replaced by a later node with the same id, and by no further one', async () => {
+    await started()
+    await remove(3)
+    cluster.wipe(3)
+    await cluster.start(3)
+    await untilVoters([1, 2, 3])
+    await cluster.add(4)
+    await cluster.time.pass(10_000)
+    expect(cluster.voterIds()).toEqual([1, 2, 3])
+  })
+
+  test('is not replaced again when its replacement was added first', async () => {
+    await started()
+    for (const id of [4, 5]) await cluster.add(id, [1, 2, 3])
+    await cluster.untilReady()
+    await addVoter(4)
+    await remove(3)
+    await cluster.time.pass(10_000)
+    expect(cluster.voterIds()).toEqual([1, 2, 4])
+  })
+})
+
+describe('a disk that returns after the node has voted with another', () => {
+  /** Starts a node with an empty disk. Returns a function that puts the first disk back. */
+  async function startWithoutVolume(id: number): Promise<() => Promise<void>> {
+    const [disk, directoryId] = [cluster.disks.get(id)!, cluster.directoryIds.get(id)!]
+    await cluster.kill(id)
+    cluster.wipe(id)
+    await cluster.start(id)
+    await untilVoters(cluster.ids)
+    return async () => {
+      if (cluster.nodes.has(id)) await cluster.kill(id)
+      cluster.disks.set(id, disk)
+      cluster.directoryIds.set(id, directoryId)
+      await cluster.start(id)
+    }
+  }
+
+  test('is admitted again, and votes under its own directory id', async () => {
+    await started()
+    const putBack = await startWithoutVolume(3)
+    await cluster.createTopic(1, 'meanwhile')
+    await putBack()
+    await untilVoters([1, 2, 3])
+    expect(names(3)).toEqual(['meanwhile'])
+  })
+
+  test('elects no leader that lacks what the other disk has acknowledged', async () => {
+    await started()
+    const putBack = await startWithoutVolume(3)
+    const leader = cluster.activeId
+    const behind = leader === 1 ? 2 : 1
+    await cluster.kill(behind)
+    expect((await cluster.createTopic(leader, 'committed')).topics[0]!.errorCode).not.toBe(ErrorCode.REQUEST_TIMED_OUT)
+    const committed = cluster.node(leader).image.appliedIndex
+    await cluster.kill(leader)
+    await putBack()
+    await cluster.start(behind)
+    await cluster.time.pass(20_000)
+    expect(cluster.active).toBeUndefined()
+    await cluster.start(leader)
+    await untilVoters([1, 2, 3])
+    expect(cluster.active!.image.appliedIndex).toBeGreaterThan(committed)
+    expect(names(behind)).toEqual(names(leader))
+  })
+
+  test('does not form a majority with a second such disk', async () => {
+    await started()
+    const putBack = [await startWithoutVolume(2), await startWithoutVolume(3)]
+    await cluster.kill(1)
+    await cluster.kill(3)
+    await putBack[0]!()
+    await cluster.start(1)
+    await putBack[1]!()
+    await cluster.time.pass(20_000)
+    expect(cluster.active).toBeUndefined()
+    expect(cluster.node(1).whyQuorumIsLost).toMatch(/^voters 2, 3 have lost their metadata.*gregor recover-quorum/)
+  })
 })

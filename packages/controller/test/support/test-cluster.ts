@@ -133,7 +133,13 @@ export class TestCluster {
     const self: { node?: ControllerNode } = {}
     const clusterId = (): string => self.node?.image.clusterId ?? ''
     const told = this.firstRelease.has(id) ? {} : { features: supportedFeatures }
-    const { peers, server } = this.network.join({ nodeId: id, incarnationId, clusterId, ...told })
+    const { peers, server } = this.network.join({
+      nodeId: id,
+      incarnationId,
+      clusterId,
+      directoryId: this.directoryIds.get(id)!,
+      ...told
+    })
     const { config } = parseBrokerConfig(new Map(Object.entries({ 'node.id': String(id), ...this.#entries })))
     const disk = new DiskOfProcess(this.disks.get(id)!)
     this.#processes.set(id, disk)

@@ -1,7 +1,12 @@
 import { type BrokerId, NO_BROKER } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { LogIdentity, LogManager } from '@gregor/log'
-import type { MetadataDelta, PartitionImage } from '@gregor/metadata'
+import {
+  isUncheckedSinceRecovery,
+  type MetadataDelta,
+  type PartitionImage,
+  recoveryResourceType
+} from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { FollowerStreams } from '../follower/follower-streams.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
@@ -42,6 +47,7 @@ export class MetadataApplier {
     for (const { id } of delta.removedTopics) {
       for (const partition of partitions.ofTopic(id)) lifecycle.remove(partition)
     }
+    if (delta.configs.some(({ type }) => type === recoveryResourceType)) this.#removeForgotten()
     for (const { after } of delta.partitions) this.#applyPartition(after)
     if (this.#leftBehind.size > 0) this.#removeLeftBehind()
     this.#applyConfigs(delta.configs)
@@ -71,6 +77,13 @@ export class MetadataApplier {
     for (const each of hosted) if (each.leader !== self.brokerId) lifecycle.host(each, { isNew: false })
     this.#removeUnwritten()
     this.#dealWithStrays()
+  }
+
+  /** After a recovery of the quorum a topic may have fewer partitions than before, which no delta expresses. */
+  #removeForgotten(): void {
+    const { context, partitions, lifecycle } = this.#ports
+    const forgotten = [...partitions.all()].filter(({ topicId, index }) => !context.image.partition(topicId, index))
+    for (const partition of forgotten) lifecycle.remove(partition)
   }
 
   #applyPartition(metadata: PartitionImage): void {
@@ -132,12 +145,14 @@ export class MetadataApplier {
    * warns of logs that belong to no partition at all. They are kept: a person decides about data. (B8, B9)
    */
   #dealWithStrays(): void {
-    const { context, partitions, logs } = this.#ports
+    const { context, partitions, logs, lifecycle } = this.#ports
     const strays: LogIdentity[] = []
+    const mayBeForgotten = isUncheckedSinceRecovery(context.image, context.self.brokerId)
     for (const found of logs.found) {
       if (partitions.get(found.topicId, found.partition) !== undefined) continue
       const elsewhere = context.image.partition(found.topicId, found.partition)
-      if (elsewhere === undefined) strays.push(found)
+      if (mayBeForgotten) lifecycle.setAsideForgotten(found)
+      else if (elsewhere === undefined) strays.push(found)
       else this.#leftBehind.add(found)
     }
     this.#removeLeftBehind()

@@ -7,7 +7,7 @@ import {
   type LogManager,
   type PartitionLog
 } from '@gregor/log'
-import type { PartitionImage } from '@gregor/metadata'
+import { isUncheckedSinceRecovery, type PartitionImage } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
@@ -89,6 +89,12 @@ export class PartitionLifecycle implements PartitionHost {
     const name = `${topic}-${partition}`
     this.#context.logger.info({ partition: name }, 'Removing a replica, which has moved to another broker')
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
+  }
+
+  /** Keeps a log that the metadata does not assign to this broker after a recovery of the quorum, under another name. */
+  setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
+    const name = `${topic}-${partition}`
+    this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
   }
 
   /** Removes the empty folder of a partition that left this broker while it was down. */
@@ -254,8 +260,24 @@ export class PartitionLifecycle implements PartitionHost {
 
   async #delete(partition: Partition): Promise<void> {
     const { name, topicId, index, busy } = partition
+    const mayBeForgotten = isUncheckedSinceRecovery(this.#context.image, this.#context.self.brokerId)
     await Promise.allSettled([busy ?? Promise.resolve()])
-    await this.#deleteLog({ name, topicId, partition: index })
+    const log = { name, topicId, partition: index }
+    await (mayBeForgotten ? this.#setAsideForgotten(log) : this.#deleteLog(log))
+  }
+
+  async #setAsideForgotten({ name, topicId, partition }: DeletedLog): Promise<void> {
+    const { logger } = this.#context
+    try {
+      const folder = await this.#ports.logs.setAsideStray(topicId, partition)
+      if (folder === undefined) return
+      logger.warn(
+        { partition: name, topicId, folder },
+        'The metadata has no replica of this partition on this broker since the quorum was recovered. Its log was renamed and is not served: read it with `gregor log dump`, and delete it when it is no longer needed'
+      )
+    } catch (error) {
+      logger.error({ partition: name, topicId, error }, 'Cannot rename a log that the recovered metadata does not list')
+    }
   }
 
   async #deleteLog({ name, topicId, partition }: DeletedLog): Promise<void> {

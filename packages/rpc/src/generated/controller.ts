@@ -271,6 +271,8 @@ export interface Heartbeat {
   readonly lacksRoom: boolean
   /** All log dirs are cordoned (KIP-1066): new replicas are placed on other brokers. Earlier versions place them here too. */
   readonly cordoned: boolean
+  /** Sent once in a session, while the controller compares the replicas after a recovery of the quorum. */
+  readonly logEnds: LogEnds | undefined
 }
 export interface HeartbeatInput {
   readonly brokerEpoch?: number | undefined
@@ -278,6 +280,7 @@ export interface HeartbeatInput {
   readonly wantShutdown?: boolean | undefined
   readonly lacksRoom?: boolean | undefined
   readonly cordoned?: boolean | undefined
+  readonly logEnds?: LogEndsInput | undefined
 }
 function sizeHeartbeat(message: HeartbeatInput): number {
   let size = 0
@@ -286,6 +289,7 @@ function sizeHeartbeat(message: HeartbeatInput): number {
   if (message.wantShutdown !== undefined && message.wantShutdown !== false) size += 1 + 1
   if (message.lacksRoom !== undefined && message.lacksRoom !== false) size += 1 + 1
   if (message.cordoned !== undefined && message.cordoned !== false) size += 1 + 1
+  if (message.logEnds !== undefined) size += 1 + sizeNested(sizeLogEnds(message.logEnds))
   return size
 }
 function writeHeartbeat(message: HeartbeatInput, writer: WireWriter): void {
@@ -304,6 +308,10 @@ function writeHeartbeat(message: HeartbeatInput, writer: WireWriter): void {
   if (message.cordoned !== undefined && message.cordoned !== false) {
     writer.uint32(40).bool(message.cordoned)
   }
+  if (message.logEnds !== undefined) {
+    writer.uint32(50).uint32(sizeLogEnds(message.logEnds))
+    writeLogEnds(message.logEnds, writer)
+  }
 }
 function readHeartbeat(reader: Reader, end: number): Heartbeat {
   let brokerEpoch = 0
@@ -311,6 +319,7 @@ function readHeartbeat(reader: Reader, end: number): Heartbeat {
   let wantShutdown = false
   let lacksRoom = false
   let cordoned = false
+  let logEnds: LogEnds | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -329,14 +338,115 @@ function readHeartbeat(reader: Reader, end: number): Heartbeat {
       case 40:
         cordoned = reader.bool()
         break
+      case 50:
+        logEnds = readLogEnds(reader, readEnd(reader))
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { brokerEpoch, appliedIndex, wantShutdown, lacksRoom, cordoned }
+  return { brokerEpoch, appliedIndex, wantShutdown, lacksRoom, cordoned, logEnds }
 }
 export const Heartbeat: Codec<Heartbeat, HeartbeatInput> = codec({ size: sizeHeartbeat, write: writeHeartbeat, read: readHeartbeat })
+
+export interface LogEnds {
+  readonly logs: readonly LogEnd[]
+}
+export interface LogEndsInput {
+  readonly logs?: readonly LogEndInput[] | undefined
+}
+function sizeLogEnds(message: LogEndsInput): number {
+  let size = 0
+  for (const one of message.logs ?? []) size += 1 + sizeNested(sizeLogEnd(one))
+  return size
+}
+function writeLogEnds(message: LogEndsInput, writer: WireWriter): void {
+  for (const one of message.logs ?? []) {
+    writer.uint32(10).uint32(sizeLogEnd(one))
+    writeLogEnd(one, writer)
+  }
+}
+function readLogEnds(reader: Reader, end: number): LogEnds {
+  const logs: LogEnd[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        logs.push(readLogEnd(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { logs }
+}
+export const LogEnds: Codec<LogEnds, LogEndsInput> = codec({ size: sizeLogEnds, write: writeLogEnds, read: readLogEnds })
+
+export interface LogEnd {
+  readonly topicId: string
+  readonly partition: number
+  /** The leader epoch of the last batch; -1 = none. */
+  readonly lastEpoch: number
+  readonly endOffset: number
+}
+export interface LogEndInput {
+  readonly topicId?: string | undefined
+  readonly partition?: number | undefined
+  readonly lastEpoch?: number | undefined
+  readonly endOffset?: number | undefined
+}
+function sizeLogEnd(message: LogEndInput): number {
+  let size = 0
+  if (message.topicId !== undefined && message.topicId !== '') size += 1 + sizeString(message.topicId)
+  if (message.partition !== undefined && message.partition !== 0) size += 1 + sizeInt32(message.partition)
+  if (message.lastEpoch !== undefined && message.lastEpoch !== 0) size += 1 + sizeSint32(message.lastEpoch)
+  if (message.endOffset !== undefined && message.endOffset !== 0) size += 1 + sizeSint64(message.endOffset)
+  return size
+}
+function writeLogEnd(message: LogEndInput, writer: WireWriter): void {
+  if (message.topicId !== undefined && message.topicId !== '') {
+    writer.uint32(10).string(message.topicId)
+  }
+  if (message.partition !== undefined && message.partition !== 0) {
+    writer.uint32(16).int32(message.partition)
+  }
+  if (message.lastEpoch !== undefined && message.lastEpoch !== 0) {
+    writer.uint32(24).sint32(message.lastEpoch)
+  }
+  if (message.endOffset !== undefined && message.endOffset !== 0) {
+    writer.uint32(32).sint64(message.endOffset)
+  }
+}
+function readLogEnd(reader: Reader, end: number): LogEnd {
+  let topicId = ''
+  let partition = 0
+  let lastEpoch = 0
+  let endOffset = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        topicId = reader.string()
+        break
+      case 16:
+        partition = reader.int32()
+        break
+      case 24:
+        lastEpoch = reader.sint32()
+        break
+      case 32:
+        endOffset = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { topicId, partition, lastEpoch, endOffset }
+}
+export const LogEnd: Codec<LogEnd, LogEndInput> = codec({ size: sizeLogEnd, write: writeLogEnd, read: readLogEnd })
 
 export interface ControllerMessage {
   readonly registered: Registered | undefined
@@ -1462,12 +1572,18 @@ export interface QuorumStateRequest {
   readonly port: number
   /** Asks for the records of kafka_metadata too. */
   readonly wantsKafkaRecords: boolean
+  /** Asks for the records of applied_metadata too. */
+  readonly wantsAppliedRecords: boolean
+  /** The index at which its metadata log continued after the last recovery of the quorum; 0 = none. */
+  readonly recoveryIndex: number
 }
 export interface QuorumStateRequestInput {
   readonly directoryId?: string | undefined
   readonly host?: string | undefined
   readonly port?: number | undefined
   readonly wantsKafkaRecords?: boolean | undefined
+  readonly wantsAppliedRecords?: boolean | undefined
+  readonly recoveryIndex?: number | undefined
 }
 function sizeQuorumStateRequest(message: QuorumStateRequestInput): number {
   let size = 0
@@ -1475,6 +1591,8 @@ function sizeQuorumStateRequest(message: QuorumStateRequestInput): number {
   if (message.host !== undefined && message.host !== '') size += 1 + sizeString(message.host)
   if (message.port !== undefined && message.port !== 0) size += 1 + sizeUint32(message.port)
   if (message.wantsKafkaRecords !== undefined && message.wantsKafkaRecords !== false) size += 1 + 1
+  if (message.wantsAppliedRecords !== undefined && message.wantsAppliedRecords !== false) size += 1 + 1
+  if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) size += 1 + sizeSint64(message.recoveryIndex)
   return size
 }
 function writeQuorumStateRequest(message: QuorumStateRequestInput, writer: WireWriter): void {
@@ -1490,12 +1608,20 @@ function writeQuorumStateRequest(message: QuorumStateRequestInput, writer: WireW
   if (message.wantsKafkaRecords !== undefined && message.wantsKafkaRecords !== false) {
     writer.uint32(32).bool(message.wantsKafkaRecords)
   }
+  if (message.wantsAppliedRecords !== undefined && message.wantsAppliedRecords !== false) {
+    writer.uint32(40).bool(message.wantsAppliedRecords)
+  }
+  if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) {
+    writer.uint32(48).sint64(message.recoveryIndex)
+  }
 }
 function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest {
   let directoryId = ''
   let host = ''
   let port = 0
   let wantsKafkaRecords = false
+  let wantsAppliedRecords = false
+  let recoveryIndex = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1511,12 +1637,18 @@ function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest
       case 32:
         wantsKafkaRecords = reader.bool()
         break
+      case 40:
+        wantsAppliedRecords = reader.bool()
+        break
+      case 48:
+        recoveryIndex = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { directoryId, host, port, wantsKafkaRecords }
+  return { directoryId, host, port, wantsKafkaRecords, wantsAppliedRecords, recoveryIndex }
 }
 export const QuorumStateRequest: Codec<QuorumStateRequest, QuorumStateRequestInput> = codec({ size: sizeQuorumStateRequest, write: writeQuorumStateRequest, read: readQuorumStateRequest })
 
@@ -1574,6 +1706,61 @@ function readKafkaMetadata(reader: Reader, end: number): KafkaMetadata {
   return { epoch, endOffset, records }
 }
 export const KafkaMetadata: Codec<KafkaMetadata, KafkaMetadataInput> = codec({ size: sizeKafkaMetadata, write: writeKafkaMetadata, read: readKafkaMetadata })
+
+/** The last entry of the metadata log that a node has applied. */
+export interface AppliedMetadata {
+  readonly term: number
+  readonly index: number
+  /** A MetadataBatch with the state at that entry; empty unless it was asked for. */
+  readonly records: Buffer
+}
+export interface AppliedMetadataInput {
+  readonly term?: number | undefined
+  readonly index?: number | undefined
+  readonly records?: Uint8Array | undefined
+}
+function sizeAppliedMetadata(message: AppliedMetadataInput): number {
+  let size = 0
+  if (message.term !== undefined && message.term !== 0) size += 1 + sizeSint64(message.term)
+  if (message.index !== undefined && message.index !== 0) size += 1 + sizeSint64(message.index)
+  if (message.records !== undefined && message.records.length > 0) size += 1 + sizeBytes(message.records)
+  return size
+}
+function writeAppliedMetadata(message: AppliedMetadataInput, writer: WireWriter): void {
+  if (message.term !== undefined && message.term !== 0) {
+    writer.uint32(8).sint64(message.term)
+  }
+  if (message.index !== undefined && message.index !== 0) {
+    writer.uint32(16).sint64(message.index)
+  }
+  if (message.records !== undefined && message.records.length > 0) {
+    writer.uint32(26).bytes(message.records)
+  }
+}
+function readAppliedMetadata(reader: Reader, end: number): AppliedMetadata {
+  let term = 0
+  let index = 0
+  let records: Buffer = noBytes
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        term = readSint64(reader)
+        break
+      case 16:
+        index = readSint64(reader)
+        break
+      case 26:
+        records = readBytes(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { term, index, records }
+}
+export const AppliedMetadata: Codec<AppliedMetadata, AppliedMetadataInput> = codec({ size: sizeAppliedMetadata, write: writeAppliedMetadata, read: readAppliedMetadata })
 
 export interface QuorumNode {
   readonly nodeId: number
@@ -1662,6 +1849,10 @@ export interface QuorumStateResponse {
   /** The nodes with which this one would begin a quorum; none when it does not know them yet, or is an older version. */
   readonly founders: readonly number[]
   readonly kafkaMetadata: KafkaMetadata | undefined
+  /** Earlier versions leave it out. */
+  readonly appliedMetadata: AppliedMetadata | undefined
+  /** As in the request. */
+  readonly recoveryIndex: number
 }
 export interface QuorumStateResponseInput {
   readonly empty?: boolean | undefined
@@ -1671,6 +1862,8 @@ export interface QuorumStateResponseInput {
   readonly nodeId?: number | undefined
   readonly founders?: readonly number[] | undefined
   readonly kafkaMetadata?: KafkaMetadataInput | undefined
+  readonly appliedMetadata?: AppliedMetadataInput | undefined
+  readonly recoveryIndex?: number | undefined
 }
 function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   let size = 0
@@ -1681,6 +1874,8 @@ function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   if (message.nodeId !== undefined && message.nodeId !== 0) size += 1 + sizeInt32(message.nodeId)
   if (message.founders !== undefined && message.founders.length > 0) size += 1 + sizeNested(sizePacked(message.founders, sizeInt32))
   if (message.kafkaMetadata !== undefined) size += 1 + sizeNested(sizeKafkaMetadata(message.kafkaMetadata))
+  if (message.appliedMetadata !== undefined) size += 1 + sizeNested(sizeAppliedMetadata(message.appliedMetadata))
+  if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) size += 1 + sizeSint64(message.recoveryIndex)
   return size
 }
 function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: WireWriter): void {
@@ -1709,6 +1904,13 @@ function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: Wir
     writer.uint32(58).uint32(sizeKafkaMetadata(message.kafkaMetadata))
     writeKafkaMetadata(message.kafkaMetadata, writer)
   }
+  if (message.appliedMetadata !== undefined) {
+    writer.uint32(66).uint32(sizeAppliedMetadata(message.appliedMetadata))
+    writeAppliedMetadata(message.appliedMetadata, writer)
+  }
+  if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) {
+    writer.uint32(72).sint64(message.recoveryIndex)
+  }
 }
 function readQuorumStateResponse(reader: Reader, end: number): QuorumStateResponse {
   let empty = false
@@ -1718,6 +1920,8 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
   let nodeId = 0
   const founders: number[] = []
   let kafkaMetadata: KafkaMetadata | undefined
+  let appliedMetadata: AppliedMetadata | undefined
+  let recoveryIndex = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1745,12 +1949,18 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
       case 58:
         kafkaMetadata = readKafkaMetadata(reader, readEnd(reader))
         break
+      case 66:
+        appliedMetadata = readAppliedMetadata(reader, readEnd(reader))
+        break
+      case 72:
+        recoveryIndex = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { empty, directoryId, firstVoters, members, nodeId, founders, kafkaMetadata }
+  return { empty, directoryId, firstVoters, members, nodeId, founders, kafkaMetadata, appliedMetadata, recoveryIndex }
 }
 export const QuorumStateResponse: Codec<QuorumStateResponse, QuorumStateResponseInput> = codec({ size: sizeQuorumStateResponse, write: writeQuorumStateResponse, read: readQuorumStateResponse })
 
@@ -1765,6 +1975,8 @@ export interface JoinQuorumRequest {
   readonly port: number
   /** It has applied the record that names this folder: everything that an earlier folder may have confirmed is in this one. */
   readonly caughtUp: boolean
+  /** It has the controller role, and offers to vote in place of a voter that was removed. */
+  readonly fillsVacancy: boolean
 }
 export interface JoinQuorumRequestInput {
   readonly nodeId?: number | undefined
@@ -1772,6 +1984,7 @@ export interface JoinQuorumRequestInput {
   readonly host?: string | undefined
   readonly port?: number | undefined
   readonly caughtUp?: boolean | undefined
+  readonly fillsVacancy?: boolean | undefined
 }
 function sizeJoinQuorumRequest(message: JoinQuorumRequestInput): number {
   let size = 0
@@ -1780,6 +1993,7 @@ function sizeJoinQuorumRequest(message: JoinQuorumRequestInput): number {
   if (message.host !== undefined && message.host !== '') size += 1 + sizeString(message.host)
   if (message.port !== undefined && message.port !== 0) size += 1 + sizeUint32(message.port)
   if (message.caughtUp !== undefined && message.caughtUp !== false) size += 1 + 1
+  if (message.fillsVacancy !== undefined && message.fillsVacancy !== false) size += 1 + 1
   return size
 }
 function writeJoinQuorumRequest(message: JoinQuorumRequestInput, writer: WireWriter): void {
@@ -1798,6 +2012,9 @@ function writeJoinQuorumRequest(message: JoinQuorumRequestInput, writer: WireWri
   if (message.caughtUp !== undefined && message.caughtUp !== false) {
     writer.uint32(40).bool(message.caughtUp)
   }
+  if (message.fillsVacancy !== undefined && message.fillsVacancy !== false) {
+    writer.uint32(48).bool(message.fillsVacancy)
+  }
 }
 function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
   let nodeId = 0
@@ -1805,6 +2022,7 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
   let host = ''
   let port = 0
   let caughtUp = false
+  let fillsVacancy = false
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1823,12 +2041,15 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
       case 40:
         caughtUp = reader.bool()
         break
+      case 48:
+        fillsVacancy = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { nodeId, directoryId, host, port, caughtUp }
+  return { nodeId, directoryId, host, port, caughtUp, fillsVacancy }
 }
 export const JoinQuorumRequest: Codec<JoinQuorumRequest, JoinQuorumRequestInput> = codec({ size: sizeJoinQuorumRequest, write: writeJoinQuorumRequest, read: readJoinQuorumRequest })
 

@@ -28,6 +28,7 @@ export async function hostAnswer(brokers: readonly Asked[], url: string): Promis
     case '/metrics':
       return metricsOf(answers)
     case '/readyz':
+    case '/caught-up':
     case '/in-sync':
       return readinessOf(answers)
     case '/balance':

@@ -14,6 +14,8 @@ export interface AdminSources {
   readonly readiness: () => Readiness
   /** Whether all replicas of this broker are in sync. */
   readonly inSync: () => Readiness
+  /** Whether this node has caught up since it started or was fenced. */
+  readonly caughtUp: () => Readiness
   /** The history of a consumer group; undefined while there is no coordinator. */
   readonly groupHistory: (group: string) => Promise<HistoryAnswer> | undefined
   /** What the balancer does and would do; undefined unless this node is the active controller. */
@@ -38,6 +40,10 @@ export const adminRoutes = {
   '/readyz': {
     doc: 'Answers 503 with the reason until the broker serves clients.',
     answer: ({ readiness }) => readinessAnswer(readiness())
+  },
+  '/caught-up': {
+    doc: 'Answers 503 until the node is ready and has caught up since its start. For readiness probes.',
+    answer: ({ caughtUp }) => readinessAnswer(caughtUp())
   },
   '/in-sync': {
     doc: 'Answers 503 until all replicas of the broker are in sync.',

@@ -39,6 +39,7 @@ import { groupSettings, notifyGroups } from './groups.ts'
 import { lagPorts } from './lag-ports.ts'
 import { type HttpParts, LazyHttp } from './lazy-http.ts'
 import { logDirsOf } from './log-dirs-of.ts'
+import { logEndsOf } from './log-ends.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { markerPorts } from './marker-ports.ts'
 import type { NodeTier } from './node-tier.ts'
@@ -233,18 +234,23 @@ class Node {
 
   get readiness(): Readiness {
     const controller = this.#controller
+    const whyLost = controller?.whyQuorumIsLost
+    const noLeader = `the quorum has no leader${whyLost === undefined ? '' : `: ${whyLost}`}`
     if (!this.#config.roles.broker) {
       const led = (controller?.leaderId ?? NO_BROKER) !== NO_BROKER
-      return led ? { ready: true, detail: 'ready' } : { ready: false, detail: 'the quorum has no leader' }
+      return led ? { ready: true, detail: 'ready' } : { ready: false, detail: noLeader }
     }
     if (controller?.quorumStatus === undefined) {
       const why = this.#metadataLog.isLost
         ? 'its metadata log was lost, and a majority of the voters must be up to admit it again'
-        : 'the first start needs all voters'
+        : 'the first start needs all voters, and a node with an empty disk needs a majority of them to admit it'
       return { ready: false, detail: `not a member of the quorum yet: ${why}` }
     }
     if (controller.lifecycle.brokerEpoch < 0) {
-      return { ready: false, detail: 'not registered with the active controller yet' }
+      return {
+        ready: false,
+        detail: whyLost === undefined ? 'not registered with the active controller yet' : noLeader
+      }
     }
     if (!this.#serving) return { ready: false, detail: 'the listeners for clients are not open' }
     if (controller.lifecycle.fenced) return { ready: false, detail: 'fenced by the active controller' }
@@ -502,6 +508,7 @@ class Node {
       appliedIndex: () => this.#servedIndex(),
       lacksRoom: () => this.#logs.isShort,
       isCordoned: () => this.#logs.isCordoned,
+      logEnds: () => logEndsOf(nodeId, controller.image, this.#logs),
       onPeerLost: (peer) => this.#peerLost(peer),
       logDirsOf: (broker) => logDirsOf(this.#brokerRequests!, broker, controller.image),
       serveBroker: (request) => this.#brokerRequests!.answer(request),

@@ -27,6 +27,7 @@ import { fileOperationsMax } from '../io/thread-pool.ts'
 import { metricTables } from '../metric-tables.ts'
 import { type AdminAnswer, type AdminSources, adminAnswer } from './admin-answers.ts'
 import { createAdminServer, secureAdminServer } from './admin-server.ts'
+import { CaughtUp } from './caught-up.ts'
 import { historyOf } from './group-history.ts'
 import { inSyncOf } from './in-sync.ts'
 import { endpointText } from './listen-problem.ts'
@@ -116,10 +117,15 @@ async function startOnFolders(
   const compaction = new CompactionThread()
   const folderSurvey = new SurveyThreads()
   const kafkaAddresses = config.advertised.map(endpointText)
+  let caughtUp: CaughtUp | undefined
   const sources: AdminSources = {
     scrape: () => metrics.scrape(),
     readiness: readinessForClients,
     inSync: () => (readiness().ready ? inSyncOf(node!.controller.image, config.nodeId) : readiness()),
+    caughtUp: () => {
+      const own = readinessForClients()
+      return own.ready ? (caughtUp ??= new CaughtUp(node!.controller, config.nodeId)).check() : own
+    },
     groupHistory: (group) => node && historyOf(node.groups, group),
     balance: () => node?.controller.balance()
   }

@@ -29,6 +29,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
   const sources: AdminSources = {
     scrape: () => metrics.scrape(),
     readiness,
+    caughtUp: () => ({ ready: false, detail: 'catching up: orders-0' }),
     inSync: () => ({ ready: false, detail: 'not in sync: orders-0' }),
     groupHistory: (group) =>
       group === 'orders & more' ? Promise.resolve({ status: 200, body: { group, events: [] } }) : undefined,

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../world/random.ts'
+import type { SimCluster } from '../world/sim-cluster.ts'
 import type { FaultRates } from './rates.ts'
-import type { Strike } from './strikes.ts'
 
 /** In some runs, nodes restart with each other's addresses, as pods do. */
 export function withAddressSwaps(faults: FaultRates, random: SeededRandom): FaultRates {
@@ -11,7 +11,15 @@ export function withAddressSwaps(faults: FaultRates, random: SeededRandom): Faul
  * Two or more nodes restart, each at the previous address of the next. Every host resolves their names to the old addresses until
  * its own DNS cache expires.
  */
-export function swapAddresses({ cluster, random, later }: Strike): boolean {
+export function swapAddresses({
+  cluster,
+  random,
+  later
+}: {
+  readonly cluster: SimCluster
+  readonly random: SeededRandom
+  readonly later: (delayMs: number, run: () => void) => void
+}): boolean {
   const { nodes, network } = cluster
   if (nodes.length < 2) return false
   const first = random.int(nodes.length)

@@ -63,19 +63,23 @@ function refusal(id: number, lost: readonly LostRecords[]): string {
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${way}`
 }
 
-async function forget({ cluster }: Session, id: number): Promise<Report & { readonly json: object }> {
+async function forget(session: Session, id: number): Promise<Report & { readonly json: object }> {
+  const { cluster } = session
   const { members } = await quorumState(cluster)
   const voters = members.filter(({ role }) => role !== 'observer')
-  const voter = voters.find((member) => member.id === id)
+  const voter = members.find((member) => member.id === id)
   const connection = await cluster.any()
   const { errorCode, errorMessage } = await connection.request(UnregisterBrokerApi, { brokerId: id })
   if (errorCode !== ErrorCode.NONE) throw new CommandError(errorMessage ?? answerText(errorCode))
-  if (voter === undefined) return { json: { removed: id, wasVoter: false }, text: `Broker ${id} is removed.` }
+  const wasNoVoter = { json: { removed: id, wasVoter: false }, text: `Broker ${id} is removed.` }
+  if (voter === undefined) return wasNoVoter
+  // An observer may be recorded as a voter that has not caught up, as after `gregor recover-quorum`.
   const answer = await connection.request(
     RemoveRaftVoterApi,
     { clusterId: null, voterId: id, voterDirectoryId: voter.directoryId ?? noDirectory },
     { extraMs: voteMs }
   )
+  if (voter.role === 'observer' && answer.errorCode === ErrorCode.VOTER_NOT_FOUND) return wasNoVoter
   if (answer.errorCode !== ErrorCode.NONE) {
     const command = `kafka-metadata-quorum.sh remove-controller --controller-id ${id} --controller-directory-id ${voter.directoryId}`
     const why = answerText(answer.errorCode, answer.errorMessage)
@@ -83,10 +87,30 @@ async function forget({ cluster }: Session, id: number): Promise<Report & { read
       `broker ${id} is removed, but still counts as a voter on metadata: ${why}. Later, run ${command}`
     )
   }
-  const left = voters.filter((member) => member.id !== id).map((member) => member.id)
+  const left = await votersAfterReplacement(session, id, voters.filter((member) => member.id !== id).length)
   return {
     json: { removed: id, wasVoter: true, voters: left },
     text: `Broker ${id} is removed. It was a voter on metadata, too: the voters are now ${left.join(', ')}.${fewVotersText(left)}`
+  }
+}
+
+/** How long to wait for an observer to take the place of the removed voter. An observer without the controller role never does. */
+const replacementMs = 5_000
+
+/** The voters after `removed` has gone and left `remaining` of them. */
+async function votersAfterReplacement(
+  { cluster, clock, pause, stopping }: Session,
+  removed: number,
+  remaining: number
+): Promise<number[]> {
+  const deadlineMs = clock.monotonicMs() + replacementMs
+  for (;;) {
+    const members = (await quorumState(cluster)).members.filter(({ id }) => id !== removed)
+    const voters = members.filter(({ role }) => role !== 'observer').map(({ id }) => id)
+    const isFinal =
+      voters.length > remaining || voters.length === members.length || (remaining >= 3 && remaining % 2 === 1)
+    if (isFinal || stopping.aborted || clock.monotonicMs() >= deadlineMs) return voters
+    await pause(100)
   }
 }
 
@@ -94,7 +118,7 @@ async function forget({ cluster }: Session, id: number): Promise<Report & { read
 const fewVotersText = (voters: readonly number[]): string =>
   voters.length >= 3
     ? ''
-    : '\nThe cluster does not survive the loss of a voter until there are three again: run `kafka-metadata-quorum.sh add-controller` for another node.'
+    : '\nThe cluster does not survive the loss of a voter until there are three again. Start another node with process.roles=broker,controller: it becomes a voter by itself.'
 
 /** Stands for an unknown directory id. */
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'

@@ -2,14 +2,26 @@ import { duration } from '../../format/units.ts'
 import type { QuorumState } from '../quorum-state.ts'
 import { type Check, type Finding, problem, remark } from './finding.ts'
 
+export interface QuorumCheck extends Check {
+  /** Voters that run, but have lost their metadata and wait for a quorum. */
+  readonly lostVoters?: readonly number[]
+}
+
 const lagMax = 100
 const silentMsMax = 10_000
 
+export const recoveryHint = 'If most voters have lost their disks, see `gregor recover-quorum --help`'
+
 /** Checks that the metadata quorum has a leader and that all voters follow it. `failure`: why it could not be asked. */
-export function checkQuorum(quorum: QuorumState | undefined, failure?: string): Check {
+export function checkQuorum(quorum: QuorumState | undefined, failure?: string): QuorumCheck {
   if (quorum === undefined || quorum.leader < 0) {
+    const [, lost, remedy] = /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(failure ?? '') ?? []
+    if (lost !== undefined) {
+      const findings = [problem(`the metadata quorum has no leader: ${lost}`, remedy!)]
+      return { name: 'quorum', summary: '', findings, lostVoters: lost.match(/\d+/g)!.map(Number) }
+    }
     const what = `the metadata quorum has no reachable leader${failure === undefined ? '' : `: ${failure}`}`
-    const todo = 'start controllers until a majority of controller.quorum.voters runs'
+    const todo = `start controllers until a majority of controller.quorum.voters runs. ${recoveryHint}`
     return { name: 'quorum', summary: '', findings: [problem(what, todo)] }
   }
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
@@ -21,7 +33,10 @@ export function checkQuorum(quorum: QuorumState | undefined, failure?: string): 
     if (silentMs > silentMsMax) return [problem(`voter ${id} has been silent for ${duration(silentMs)}`, todo)]
     return lag > lagMax ? [problem(`voter ${id} is ${lag} records of metadata behind`, todo)] : []
   })
-  if (voters.length % 2 === 0)
+  if (voters.length === 2) {
+    const todo = 'it stops when either of them is down: add a third, see "Replace a voter" in docs/operations.md'
+    findings.push(remark('the quorum has 2 voters', todo))
+  } else if (voters.length % 2 === 0)
     findings.push(
       remark(`the quorum has ${voters.length} voters`, 'an odd number tolerates as many failures with one node less')
     )

@@ -18,7 +18,7 @@ import { checkCertificates } from './check-certificates.ts'
 import { checkMoves } from './check-moves.ts'
 import { checkPartitions, type ExaminedPartition } from './check-partitions.ts'
 import { examineQueues } from './check-queues.ts'
-import { checkQuorum } from './check-quorum.ts'
+import { checkQuorum, type QuorumCheck, recoveryHint } from './check-quorum.ts'
 import { checkSecurity } from './check-security.ts'
 import { examineTier } from './check-tier.ts'
 import type { Check } from './finding.ts'
@@ -26,13 +26,15 @@ import type { Check } from './finding.ts'
 /** `gregor doctor`. */
 export async function examine(session: Session): Promise<Report> {
   const { cluster } = session
-  const { clusterId, brokers } = await knownBrokers(cluster)
+  const { clusterId, brokers } = await knownBrokers(cluster).catch(explainSilence)
   const facts = await Promise.all(brokers.map((broker) => factsOf(session, broker)))
+  const quorum = await examineQuorum(cluster)
   const checks = [
-    checkReach(facts),
+    // The quorum's finding explains why these brokers do not respond.
+    checkReach(facts.filter(({ broker }) => quorum.lostVoters?.includes(broker.id) !== true)),
     checkAgreement(facts),
     checkClocks(facts),
-    await examineQuorum(cluster),
+    quorum,
     checkPartitions(await examinedPartitions(cluster)),
     await examineMoves(session, brokers),
     checkDisks(facts),
@@ -61,7 +63,14 @@ export async function examine(session: Session): Promise<Report> {
   }
 }
 
-async function examineQuorum(cluster: Cluster): Promise<Check> {
+/** Brokers open their ports for clients only after they have registered, which takes a quorum. */
+function explainSilence(error: unknown): never {
+  if (!(error instanceof CommandError) || !error.message.includes('nothing listens')) throw error
+  const hint = `A broker that runs but waits for the quorum says so in its log and at /readyz. ${recoveryHint}`
+  throw new CommandError(`${error.message}. ${hint}`, { cause: error })
+}
+
+async function examineQuorum(cluster: Cluster): Promise<QuorumCheck> {
   try {
     return checkQuorum(await quorumState(cluster))
   } catch (error) {

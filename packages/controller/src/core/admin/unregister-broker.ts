@@ -7,6 +7,7 @@ import type {
 } from '@gregor/protocol/messages/unregister-broker'
 import { isDraining, stopDraining } from '../draining.ts'
 import type { Outcome } from '../outcome.ts'
+import { openVacancy } from '../quorum/vacancies.ts'
 import type { ControllerState } from '../state.ts'
 
 /**
@@ -36,9 +37,10 @@ export function unregisterBroker(
     return refuse(ErrorCode.INVALID_REQUEST, `Broker ${brokerId} is running, and ${why}`)
   }
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }
+  const records = [...openVacancy(state.image, broker.id), forget]
   return {
     // A new broker with the same id is not to be drained.
-    records: isDraining(state.image, broker.id) ? [stopDraining(broker.id), forget] : [forget],
+    records: isDraining(state.image, broker.id) ? [stopDraining(broker.id), ...records] : records,
     response: { errorCode: ErrorCode.NONE, errorMessage: null }
   }
 }

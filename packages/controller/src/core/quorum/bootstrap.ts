@@ -7,6 +7,12 @@ export interface KafkaPosition {
   readonly endOffset: number
 }
 
+/** An entry of the metadata log. */
+export interface LogPosition {
+  readonly term: number
+  readonly index: number
+}
+
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
@@ -21,6 +27,12 @@ export interface QuorumState {
   readonly founders: readonly BrokerId[]
   /** Where its copy of Apache Kafka's metadata ends, if its folders were taken over from a controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
+  /** The last entry that it has applied; undefined = its version does not report that. */
+  readonly applied?: LogPosition | undefined
+  /** The index of the last recovery of the quorum that it has applied. Default: there was none. */
+  readonly recoveryIndex?: number
+  /** It leads the quorum. */
+  readonly leads?: boolean
 }
 
 /** A node without a metadata log, and the voters in its config. */

@@ -3,18 +3,21 @@ import type { MetadataRecord, QuorumMember } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { isVoter, type ConfChangeStep, type ConfState } from 'raft-ts'
 import { refusal, type Refusal } from '../outcome.ts'
+import { filledVacancy } from './vacancies.ts'
 
 /** The committed membership: that of Raft, and the records of the members. */
 export interface QuorumView {
   readonly leaderId: BrokerId
   readonly conf: ConfState
   readonly members: ReadonlyMap<BrokerId, QuorumMember>
+  /** Removed voters that no node has replaced yet. Default: none. */
+  readonly vacancies?: readonly BrokerId[]
 }
 
 /** The next step of a membership change; each must be committed before the next is determined. */
 export type MembershipStep =
   | { readonly type: 'change'; readonly step: ConfChangeStep }
-  | { readonly type: 'record'; readonly record: MetadataRecord }
+  | { readonly type: 'record'; readonly record: MetadataRecord; readonly together?: MetadataRecord }
   | { readonly type: 'done' }
   | { readonly type: 'refused'; readonly refusal: Refusal }
 
@@ -28,6 +31,8 @@ export interface Joiner {
   readonly port: number
   /** It has applied the record with this folder. */
   readonly caughtUp: boolean
+  /** It offers to vote in place of a removed voter. */
+  readonly fillsVacancy?: boolean
 }
 
 /**
@@ -39,7 +44,8 @@ export interface Joiner {
  * 4. Once the node itself has applied the record, its folder has everything that its earlier folder may have acknowledged
  *    before step 1. If it was a voter, it may become one again.
  */
-export function nextJoinStep({ leaderId, conf, members }: QuorumView, joiner: Joiner): MembershipStep {
+export function nextJoinStep(view: QuorumView, joiner: Joiner): MembershipStep {
+  const { leaderId, conf, members, vacancies = [] } = view
   const { nodeId, directoryId } = joiner
   if (nodeId === leaderId || directoryId === '') {
     return refused(
@@ -54,6 +60,7 @@ export function nextJoinStep({ leaderId, conf, members }: QuorumView, joiner: Jo
     const { host, port } = joiner
     return recorded({ nodeId, directoryId, host, port, voter: member?.voter ?? false })
   }
+  if (joiner.fillsVacancy === true && !member.voter && vacancies.length > 0) return recordedAsVoter(view, member)
   if (joiner.caughtUp && member.voter && !isVoter(conf, nodeId)) return change('addVoter', nodeId)
   return done
 }
@@ -68,7 +75,8 @@ export interface VoterKey {
  * The next step until a member is recorded as a voter; it becomes one when it has caught up and asks for it. 'done' = it is
  * recorded. A node that is not a member yet has to join first.
  */
-export function nextAddVoterStep({ conf, members }: QuorumView, key: VoterKey): MembershipStep {
+export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
+  const { conf, members } = view
   const { nodeId, directoryId } = key
   if (isVoter(conf, nodeId)) return refused(ErrorCode.DUPLICATE_VOTER, `Node ${nodeId} is already a voter`)
   const member = members.get(nodeId)
@@ -80,7 +88,7 @@ export function nextAddVoterStep({ conf, members }: QuorumView, key: VoterKey): 
     const message = `Node ${nodeId} takes part with directory ${member.directoryId}, not ${directoryId}`
     return refused(ErrorCode.INVALID_VOTER_KEY, message)
   }
-  return member.voter ? done : recorded({ ...member, voter: true })
+  return member.voter ? done : recordedAsVoter(view, member)
 }
 
 /**
@@ -98,6 +106,7 @@ export function nextRemoveVoterStep(
   }
   if (votes) return change(alive ? 'addLearner' : 'remove', nodeId)
   if (member?.directoryId === directoryId && alive && member.voter) return recorded({ ...member, voter: false })
+  if (!alive && conf.learners.includes(nodeId)) return change('remove', nodeId)
   if (!alive && member !== undefined) return { type: 'record', record: { type: 'removeQuorumMember', nodeId } }
   return done
 }
@@ -130,6 +139,13 @@ function change(type: ConfChangeStep['type'], id: BrokerId): MembershipStep {
 
 function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
+}
+
+/** A new voter fills a vacancy if there is one: its own, if it has come back under the id of a removed voter. */
+function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
+  const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
+  const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }
+  return { type: 'record', record, ...(filled === undefined ? {} : { together: filledVacancy(filled) }) }
 }
 
 function refused(code: number, message: string): MembershipStep {

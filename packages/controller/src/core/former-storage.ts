@@ -1,0 +1,70 @@
+import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@gregor/base'
+import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
+
+/**
+ * A broker that registers with another storage id has lost its disk, or was started without its volume. For the second case, the
+ * metadata remembers which leaderless partitions were waiting for the former storage. This is stored as configs of a resource type
+ * that earlier versions keep without reading it, with one resource for each broker, storage and topic.
+ */
+const resourceType = 1_021
+const key = 'partitions'
+
+/** What the former storage had of a partition. It is still valid while the leader epoch is the same, because nobody has led since. */
+interface FormerReplica {
+  readonly leaderEpoch: number
+  /** It was an eligible leader (KIP-966); otherwise it was the last known leader. */
+  readonly eligible: boolean
+  /** The last incarnation that used the storage. */
+  readonly brokerEpoch: BrokerEpoch
+}
+
+/** By partition index. */
+type FormerReplicas = Record<number, FormerReplica>
+
+const nameOf = (broker: BrokerId, storageId: string, topicId: TopicId): string => `${broker} ${storageId} ${topicId}`
+
+function record(resourceName: string, replicas: FormerReplicas | undefined): ConfigRecord {
+  return { type: 'config', resourceType, resourceName, key, value: replicas && JSON.stringify(replicas) }
+}
+
+/** Remembers the partitions that wait for the storage of `former`, which is about to be replaced. */
+export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
+  const topics = new Map<TopicId, FormerReplicas>()
+  for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {
+    const eligible = elr.includes(former.id)
+    if (leader !== NO_BROKER || !(eligible || lastKnownElr.includes(former.id))) continue
+    const replicas = topics.get(topicId) ?? {}
+    replicas[partition] = { leaderEpoch, eligible, brokerEpoch: former.epoch }
+    topics.set(topicId, replicas)
+  }
+  return Array.from(topics, ([topicId, replicas]) => record(nameOf(former.id, former.storageId!, topicId), replicas))
+}
+
+/**
+ * What is remembered of the storage with which a broker registers. `forget` removes that, and whatever else of this broker no
+ * partition waits for.
+ */
+export function recallStorage(
+  image: MetadataStore,
+  broker: BrokerId,
+  storageId: string
+): { readonly replicaOf: (partition: PartitionImage) => FormerReplica | undefined; readonly forget: ConfigRecord[] } {
+  const returned = new Map<string, FormerReplicas>()
+  const forget: ConfigRecord[] = []
+  for (const { type, name, values } of image.configResources()) {
+    if (type !== resourceType || !name.startsWith(`${broker} `)) continue
+    const topicId = name.slice(name.lastIndexOf(' ') + 1) as TopicId
+    const replicas = JSON.parse(values.get(key)!) as FormerReplicas
+    const isBack = name === nameOf(broker, storageId, topicId)
+    const partitions = image.topics.get(topicId)?.partitions ?? []
+    if (isBack) returned.set(topicId, replicas)
+    if (isBack || !partitions.some((partition) => validReplica(replicas, partition)))
+      forget.push(record(name, undefined))
+  }
+  return { replicaOf: (partition) => validReplica(returned.get(partition.topicId), partition), forget }
+}
+
+function validReplica(replicas: FormerReplicas | undefined, partition: PartitionImage): FormerReplica | undefined {
+  const replica = replicas?.[partition.partition]
+  return replica?.leaderEpoch === partition.leaderEpoch ? replica : undefined
+}

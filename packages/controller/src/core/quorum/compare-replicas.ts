@@ -1,0 +1,51 @@
+import type { BrokerId } from '@gregor/base'
+import { type MetadataRecord, type PartitionImage, replicasComparedRecord, stateSinceRecovery } from '@gregor/metadata'
+import type { LogEnd } from '@gregor/rpc'
+import type { ReportedLogEnds } from '../broker-sessions.ts'
+import { changePartition } from '../partition-change.ts'
+import type { ControllerState } from '../state.ts'
+
+/** How long after the first report to wait for a broker that ran during the recovery, and for one that did not respond to it. */
+const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
+
+/**
+ * The recovered metadata may be older than the logs, so its in-sync replicas do not show which log is complete. As in the unclean
+ * recovery of KIP-966, the brokers report their log ends, and only the longest logs of the latest leader epoch stay eligible to lead.
+ * Returns no records while reports are missing.
+ */
+export function compareReplicas({ image, sessions }: ControllerState, nowMs: number): MetadataRecord[] {
+  const reports = new Map<BrokerId, ReportedLogEnds>()
+  for (const { id, epoch } of image.brokers.values()) {
+    const session = sessions.get(id)
+    if (session?.epoch === epoch && session.logEnds !== undefined) reports.set(id, session.logEnds)
+  }
+  const waitedMs = nowMs - Math.min(...Array.from(reports.values(), ({ heardMs }) => heardMs))
+  const isAwaited = (id: BrokerId): boolean =>
+    !reports.has(id) && waitedMs < waitMs[stateSinceRecovery(image, id) ?? 'unknown']
+  if ([...image.brokers.keys()].some(isAwaited)) return []
+  const ends = new Map<string, LogEnd>()
+  for (const [id, { logs }] of reports) for (const end of logs) ends.set(`${id} ${end.topicId} ${end.partition}`, end)
+  const records: MetadataRecord[] = []
+  for (const { partitions } of image.topics.values()) {
+    for (const partition of partitions) {
+      const elr = longestLogs(partition, (id) => ends.get(`${id} ${partition.topicId} ${partition.partition}`))
+      if (elr === undefined) continue
+      const rules = { canLead: () => false, minIsr: 1, unclean: false }
+      records.push(changePartition({ ...partition, elr, lastKnownElr: [] }, { newVersion: true }, rules)!)
+    }
+  }
+  return [...records, replicasComparedRecord()]
+}
+
+/** Undefined when no replica that may lead has reported: a longer log among the others may still lack acknowledged records. */
+function longestLogs(
+  { replicas, isr, elr, lastKnownElr }: PartitionImage,
+  endOf: (broker: BrokerId) => LogEnd | undefined
+): BrokerId[] | undefined {
+  const reported = replicas.filter((id) => endOf(id) !== undefined)
+  if (isr.length > 0 || !(elr.length > 0 ? elr : lastKnownElr).some((id) => reported.includes(id))) return undefined
+  const order = (one: BrokerId, other: BrokerId): number =>
+    endOf(other)!.lastEpoch - endOf(one)!.lastEpoch || endOf(other)!.endOffset - endOf(one)!.endOffset
+  const [longest] = reported.toSorted(order)
+  return reported.filter((id) => order(id, longest!) === 0)
+}

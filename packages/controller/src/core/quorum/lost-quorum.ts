@@ -1,0 +1,43 @@
+import type { BrokerId } from '@gregor/base'
+import type { MetadataImage } from '@gregor/metadata'
+import type { QuorumState } from './bootstrap.ts'
+
+/** The remedy when most voters have lost their metadata logs, for the end of a sentence. */
+export const recoveryAdvice =
+  'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
+
+/** A recovery raises the term by at least this much, which elections never do. */
+export const termsSkippedByRecovery = 1_000_000
+
+/**
+ * Whether a member has learned the term of a recovered quorum, but still has a log from before the recovery. Two such members could
+ * otherwise elect each other in a higher term, and depose the recovered voter.
+ */
+export function predatesRecovery(term: number, appliedTerm: number): boolean {
+  return term - appliedTerm > termsSkippedByRecovery / 2
+}
+
+export const isMajority = (count: number, voters: number): boolean => 2 * count > voters
+
+/** Whether a node has a metadata log with any content. */
+export const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.length + firstVoters.length > 0
+
+type Image = Pick<MetadataImage, 'quorumMembers' | 'appliedIndex'>
+
+/** Whether a member runs with an empty or outdated directory instead of the one that `image` has for it. */
+export function hasLostLog(image: Image, state: QuorumState): boolean {
+  if (image.quorumMembers.get(state.nodeId)?.directoryId === state.directoryId) return false
+  return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
+}
+
+/** Why the quorum cannot elect a leader even when all voters run; undefined = the responses do not show that. */
+export function whyQuorumIsLost(
+  image: Image,
+  voters: readonly BrokerId[],
+  states: ReadonlyMap<BrokerId, QuorumState>
+): string | undefined {
+  const lost = voters.filter((id) => states.has(id) && hasLostLog(image, states.get(id)!))
+  if (lost.length === 0 || isMajority(voters.length - lost.length, voters.length)) return undefined
+  const who = lost.length === 1 ? `voter ${lost[0]} has lost its` : `voters ${lost.join(', ')} have lost their`
+  return `${who} metadata (an empty, damaged or outdated disk), and the others are no majority. Restart with the original disks if they exist; otherwise ${recoveryAdvice}`
+}

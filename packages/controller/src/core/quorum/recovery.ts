@@ -1,0 +1,142 @@
+import { type BrokerId, LeaderEpoch, NO_BROKER, PartitionEpoch } from '@gregor/base'
+import type { BrokerConfig } from '@gregor/config'
+import {
+  decodeMetadataBatch,
+  encodeMetadataBatch,
+  type MetadataRecord,
+  MetadataStore,
+  type PartitionImage,
+  partitionRecord,
+  type QuorumMember,
+  recoveryRecords,
+  stateSinceRecoveryRecord
+} from '@gregor/metadata'
+import { type Entry, type Snapshot, votersOnly } from 'raft-ts'
+import { topicRules } from '../topic-rules.ts'
+import type { LogPosition } from './bootstrap.ts'
+import { termsSkippedByRecovery } from './lost-quorum.ts'
+
+/** The metadata as one node has it. */
+export interface MetadataCopy extends LogPosition {
+  readonly nodeId: BrokerId
+  readonly image: MetadataStore
+}
+
+/**
+ * The lost voters may have handed out numbers that no surviving copy knows, so the recovered metadata continues far above its own.
+ * Epochs have 31 bits, which is enough for 2,000 recoveries.
+ */
+const skipped = { epochs: 1_000_000, terms: termsSkippedByRecovery, entries: 1_000_000_000, producerIds: 1_000_000_000 }
+/** Terms are seconds since 2020, because DescribeQuorum reports them in 31 bits. */
+const termZeroMs = Date.UTC(2020, 0)
+
+/** Replays a whole log. Entries after its commit index are included, because the lost voters may have committed them. */
+export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entries: readonly Entry[]): MetadataCopy {
+  const image = new MetadataStore()
+  if (snapshot !== undefined) image.restore(snapshot.index, decodeMetadataBatch(snapshot.data))
+  let term = snapshot?.term ?? 0
+  for (const entry of entries) {
+    if (entry.index <= image.appliedIndex) continue
+    image.replay(entry.index, entry.kind === 'normal' ? decodeMetadataBatch(entry.data) : [])
+    term = entry.term
+  }
+  return { nodeId, image, term, index: image.appliedIndex }
+}
+
+/** Raft's order of logs (§5.4.1). */
+export function isNewer(one: LogPosition, other: LogPosition): boolean {
+  return one.term === other.term ? one.index > other.index : one.term > other.term
+}
+
+/** A partition of which no surviving broker is known to have all acknowledged records. */
+export interface PartitionAtRisk {
+  readonly topic: string
+  readonly partition: number
+  /** Brokers with all records that did not respond: the partition stays offline until one is back, with or without its disk. */
+  readonly waitsFor: readonly BrokerId[]
+  /** Surviving brokers with a copy that was out of sync. Empty = no surviving broker has a copy. */
+  readonly outOfSyncOn: readonly BrokerId[]
+}
+
+/** The state of the nodes' disks. Nodes in neither set did not respond. */
+export interface Disks {
+  readonly surviving: ReadonlySet<BrokerId>
+  readonly empty: ReadonlySet<BrokerId>
+}
+
+const eligibleOf = ({ isr, elr }: PartitionImage): BrokerId[] => [...isr, ...elr]
+
+export function partitionsAtRisk(image: MetadataStore, { surviving, empty }: Disks): PartitionAtRisk[] {
+  return [...image.topics.values()].flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap((state) => {
+      const eligible = eligibleOf(state)
+      const complete = eligible.length > 0 ? eligible : state.lastKnownElr
+      if (complete.some((id) => surviving.has(id))) return []
+      const waitsFor = complete.filter((id) => !empty.has(id))
+      return [
+        { topic, partition: state.partition, waitsFor, outOfSyncOn: state.replicas.filter((id) => surviving.has(id)) }
+      ]
+    })
+  )
+}
+
+/**
+ * The snapshot with which `self` continues as the only voter. Its term and index are above those of every earlier log, so Raft itself
+ * replaces the logs of the other members, running or not, and they stop voting as soon as they learn the term. They are at least the
+ * current time, so that of two recoveries from different copies the later one wins.
+ *
+ * The other members become learners. Those that were voters keep that in their records, and so vote again when they have caught up.
+ */
+export function recoveredSnapshot(
+  copy: MetadataCopy,
+  options: {
+    readonly self: QuorumMember
+    readonly disks: Disks
+    readonly config: BrokerConfig
+    readonly wallMs: number
+  }
+): Snapshot {
+  const { self, disks, config, wallMs } = options
+  const index = Math.max(copy.index + skipped.entries, Math.floor(wallMs))
+  const term = Math.max(copy.term + skipped.terms, Math.floor((wallMs - termZeroMs) / 1000))
+  const image = copy.image.clone()
+  const records: MetadataRecord[] = [
+    ...recoveryRecords(image, index),
+    { type: 'quorumMember', member: { ...self, voter: true } },
+    { type: 'producerIds', nextProducerId: image.nextProducerId + skipped.producerIds }
+  ]
+  for (const broker of image.brokers.values()) {
+    records.push({ type: 'registerBroker', registration: { ...broker, fenced: true, inControlledShutdown: false } })
+    const found = (['surviving', 'empty'] as const).find((state) => disks[state].has(broker.id))
+    if (found !== undefined) records.push(stateSinceRecoveryRecord(broker.id, found))
+  }
+  const rules = topicRules(image, config)
+  for (const { name, partitions } of image.topics.values()) {
+    // Any replica of such a topic may lead, so it needs no last resort.
+    const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
+    for (const partition of partitions) records.push(partitionRecord(withoutLeader(partition, lastResort)))
+  }
+  image.replay(index, records)
+  const learners = [...image.quorumMembers.keys()].filter((id) => id !== self.nodeId).toSorted((a, b) => a - b)
+  const confState = { ...votersOnly([self.nodeId]), learners }
+  return { index, term, confState, data: encodeMetadataBatch(image.toRecords()) }
+}
+
+/**
+ * The partition with all brokers fenced: its leader is elected after `compareReplicas`. A copy in `lastResort` that
+ * was out of sync leads only after all eligible replicas have registered with empty disks.
+ */
+function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
+  const { replicas, leaderEpoch, partitionEpoch } = partition
+  const elr = eligibleOf(partition)
+  const needsLastResort = elr.length > 0 && !elr.some((id) => lastResort.has(id))
+  return {
+    ...partition,
+    leader: NO_BROKER,
+    isr: [],
+    elr: replicas.filter((id) => elr.includes(id)),
+    lastKnownElr: needsLastResort ? replicas.filter((id) => lastResort.has(id)) : partition.lastKnownElr,
+    leaderEpoch: LeaderEpoch(leaderEpoch + skipped.epochs),
+    partitionEpoch: PartitionEpoch(partitionEpoch + skipped.epochs)
+  }
+}

@@ -1,0 +1,43 @@
+import { BrokerId } from '@gregor/base'
+import type { ConfigRecord, MetadataImage } from '@gregor/metadata'
+
+/**
+ * A voter whose broker is unregistered leaves a vacancy, which a node with the controller role fills. Vacancies are stored as configs
+ * of a resource type that earlier versions keep without reading it; the keys are the ids of the removed voters.
+ */
+const resourceType = 1_022
+
+type Image = Pick<MetadataImage, 'configOverrides' | 'quorumMembers'>
+
+function record(nodeId: BrokerId, value: string | undefined): ConfigRecord {
+  return { type: 'config', resourceType, resourceName: '', key: String(nodeId), value }
+}
+
+const isVoter = (image: Image, nodeId: BrokerId): boolean => image.quorumMembers.get(nodeId)?.voter === true
+
+/** Whether this voter's broker was unregistered, and no node has replaced it yet. */
+export function leavesVacancy(image: Image, nodeId: BrokerId): boolean {
+  return image.configOverrides(resourceType, '').has(String(nodeId))
+}
+
+/** The removed voters that no node has replaced yet. */
+export function vacancies(image: Image): BrokerId[] {
+  const ids = Array.from(image.configOverrides(resourceType, '').keys(), (key) => BrokerId(Number(key)))
+  return ids.filter((id) => !isVoter(image, id))
+}
+
+/** The broker of a node is unregistered. A quorum with an even number of voters has its replacement already. */
+export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
+  if (!isVoter(image, nodeId)) return []
+  const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)
+  return (voters.length + vacancies(image).length) % 2 === 1 ? [record(nodeId, 'vacant')] : []
+}
+
+/** A broker registers again before its vote was removed. */
+export function cancelVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
+  return leavesVacancy(image, nodeId) && isVoter(image, nodeId) ? [filledVacancy(nodeId)] : []
+}
+
+export function filledVacancy(removed: BrokerId): ConfigRecord {
+  return record(removed, undefined)
+}

@@ -1,0 +1,130 @@
+import { type BrokerId, err, type Logger, ok, type Result } from '@gregor/base'
+import type { BrokerConfig } from '@gregor/config'
+import { decodeMetadataBatch, MetadataStore, unsupportedFeature } from '@gregor/metadata'
+import { noNode } from 'raft-ts'
+import type { QuorumState } from '../core/quorum/bootstrap.ts'
+import { hasLostLog, isMajority } from '../core/quorum/lost-quorum.ts'
+import {
+  isNewer,
+  type MetadataCopy,
+  type PartitionAtRisk,
+  partitionsAtRisk,
+  recoveredSnapshot,
+  replayLog
+} from '../core/quorum/recovery.ts'
+import type { RaftWrite, StoredRaft } from '../raft/raft-storage.ts'
+import { AddressBook, type AddressBookOptions } from './address-book.ts'
+import { QuorumClient } from './quorum-client.ts'
+
+export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'peers'> {
+  /** The metadata log of this node, which is not running. */
+  readonly stored: StoredRaft
+  /** The address of this node for the others. */
+  readonly address: { readonly host: string; readonly port: number }
+  readonly createPeers: (clusterId: string) => AddressBookOptions['peers']
+  readonly config: BrokerConfig
+  readonly wallMs: number
+  readonly logger: Logger
+}
+
+/** Another node of the cluster, as the recovery found it. */
+export interface ExaminedNode {
+  readonly nodeId: BrokerId
+  readonly voter: boolean
+  /** 'lost': it runs without its metadata log, or with an outdated one. */
+  readonly metadata: 'present' | 'lost' | 'unknown'
+  /** Why it did not respond. */
+  readonly failure?: string | undefined
+}
+
+/** What a recovery would do. */
+export interface RecoveryPlan {
+  readonly clusterId: string
+  /** The newest copy of the metadata, which the quorum continues with. */
+  readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
+  readonly nodes: readonly ExaminedNode[]
+  /** The voters that are not known to have lost their logs are a majority, so starting them may be enough. */
+  readonly mayBeNeedless: boolean
+  readonly partitionsAtRisk: readonly PartitionAtRisk[]
+  /** The recovery itself: one atomic write to this node's metadata log. */
+  readonly write: RaftWrite
+}
+
+/** A node may have several addresses, of which each round tries one, and responses may name further nodes. */
+const rounds = 3
+
+/** Asks the other nodes what they have, and plans to make this node the only voter. Changes nothing. The error says why not. */
+export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
+  const { nodeId, stored, address, logger } = options
+  const { origin } = stored
+  const own = replayLog(nodeId, stored.snapshot, stored.entries)
+  const { clusterId } = own.image
+  if (origin === undefined || clusterId === undefined) {
+    const why = stored.lost?.reason ?? `node ${nodeId} has no metadata`
+    return err(`${why}. Run this command on a controller that still has its metadata log`)
+  }
+  const book = new AddressBook({ ...options, peers: options.createPeers(clusterId), image: own.image })
+  const client = new QuorumClient({ nodeId, directoryId: origin.directoryId, address: () => address, book, logger })
+  try {
+    const states = new Map<BrokerId, QuorumState>()
+    for (let round = 0; round < rounds; round++) for (const [id, state] of await client.askAll()) states.set(id, state)
+    const leader = [...states.values()].find(({ leads }) => leads)
+    if (leader !== undefined) {
+      return err(`the quorum works, and node ${leader.nodeId} leads it. Start this node: it joins by itself`)
+    }
+    const newest = await newestCopy(own, states, client)
+    if (!newest.ok) return newest
+    const { image, ...position } = newest.value
+    const unsupported = unsupportedFeature(image)
+    if (unsupported !== undefined) return err(`the cluster uses ${unsupported}: use the version that its nodes run`)
+    const others = [...image.quorumMembers.values()].filter((member) => member.nodeId !== nodeId)
+    const nodes = others.map((member): ExaminedNode => {
+      const state = states.get(member.nodeId)
+      const node = { nodeId: member.nodeId, voter: member.voter }
+      if (state === undefined) return { ...node, metadata: 'unknown', failure: client.failureOf(member) }
+      return { ...node, metadata: hasLostLog(image, state) ? 'lost' : 'present' }
+    })
+    const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter).length
+    const lost = nodes.filter(({ voter, metadata }) => voter && metadata === 'lost').length
+    const idsWhere = (empty: boolean) =>
+      [...states.values()].filter((state) => state.empty === empty).map((state) => state.nodeId)
+    const disks = { surviving: new Set([nodeId, ...idsWhere(false)]), empty: new Set(idsWhere(true)) }
+    const self = { nodeId, directoryId: origin.directoryId, ...address, voter: true }
+    const snapshot = recoveredSnapshot(newest.value, { ...options, self, disks })
+    return ok({
+      clusterId,
+      source: { ...position, topics: image.topics.size },
+      nodes: nodes.toSorted((one, other) => one.nodeId - other.nodeId),
+      mayBeNeedless: isMajority(voters - lost, voters),
+      partitionsAtRisk: partitionsAtRisk(image, disks),
+      write: {
+        origin: { ...origin, joining: false, contacts: others },
+        snapshot,
+        entries: [],
+        hardState: { term: snapshot.term, vote: noNode, commit: snapshot.index },
+        sync: true
+      }
+    })
+  } finally {
+    book.close()
+  }
+}
+
+/** Brokers have copies of the metadata too, and one of them may be ahead of the surviving voter. */
+async function newestCopy(
+  own: MetadataCopy,
+  states: ReadonlyMap<BrokerId, QuorumState>,
+  client: QuorumClient
+): Promise<Result<MetadataCopy, string>> {
+  let newest: Omit<MetadataCopy, 'image'> = own
+  for (const { nodeId, applied } of states.values()) {
+    if (applied !== undefined && isNewer(applied, newest)) newest = { nodeId, ...applied }
+  }
+  if (newest === own) return ok(own)
+  const { nodeId } = newest
+  const copy = await client.askAppliedMetadata(nodeId)
+  if (copy === undefined) return err(`node ${nodeId} has newer metadata than this one, but did not send it. Try again`)
+  const image = new MetadataStore()
+  image.restore(copy.index, decodeMetadataBatch(copy.records))
+  return ok({ nodeId, term: copy.term, index: copy.index, image })
+}

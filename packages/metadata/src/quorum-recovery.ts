@@ -1,0 +1,58 @@
+import type { BrokerId } from '@gregor/base'
+import type { ConfigurationsImage } from '@gregor/config'
+import type { ConfigRecord } from './records.ts'
+
+/**
+ * The last `gregor recover-quorum`, stored as configs of a resource type that earlier versions keep without reading it. One key has
+ * the index of the recovered snapshot, one exists until the replicas have been compared, and the others are the ids of brokers.
+ */
+export const recoveryResourceType = 1_020
+const keys = { index: 'index', comparing: 'comparing' } as const
+
+/** What the recovery found on a broker's disk, or 'checked' once the broker has applied the recovered metadata. */
+type BrokerState = 'surviving' | 'empty' | 'checked'
+
+type Image = Pick<ConfigurationsImage, 'configOverrides'>
+
+const valuesOf = (image: Image): ReadonlyMap<string, string> => image.configOverrides(recoveryResourceType, '')
+
+function record(key: string, value: string | undefined): ConfigRecord {
+  return { type: 'config', resourceType: recoveryResourceType, resourceName: '', key, value }
+}
+
+/** The records that note a recovery in place of the previous one. */
+export function recoveryRecords(image: Image, index: number): ConfigRecord[] {
+  const cleared = Array.from(valuesOf(image).keys(), (key) => record(key, undefined))
+  return [...cleared, record(keys.index, String(index)), record(keys.comparing, 'true')]
+}
+
+/** The index at which the metadata log continued after the last recovery; 0 = there was none. */
+export function recoveryIndex(image: Image): number {
+  return Number(valuesOf(image).get(keys.index) ?? 0)
+}
+
+/** Whether the controller still waits for the brokers' log ends, and so elects no leaders. */
+export function isComparingReplicas(image: Image): boolean {
+  return valuesOf(image).has(keys.comparing)
+}
+
+export function replicasComparedRecord(): ConfigRecord {
+  return record(keys.comparing, undefined)
+}
+
+/** Undefined = the broker did not respond to the recovery, or there was none. */
+export function stateSinceRecovery(image: Image, broker: BrokerId): BrokerState | undefined {
+  return valuesOf(image).get(String(broker)) as BrokerState | undefined
+}
+
+export function stateSinceRecoveryRecord(broker: BrokerId, state: BrokerState): ConfigRecord {
+  return record(String(broker), state)
+}
+
+/**
+ * Whether a broker has not served since the last recovery. It may have logs that the recovered metadata has forgotten, so it must not
+ * delete a log because the metadata does not list it.
+ */
+export function isUncheckedSinceRecovery(image: Image, broker: BrokerId): boolean {
+  return recoveryIndex(image) > 0 && stateSinceRecovery(image, broker) !== 'checked'
+}

@@ -1,0 +1,53 @@
+import { type BrokerId, NO_BROKER } from '@gregor/base'
+import type { ControllerNode } from '@gregor/controller'
+import { addingReplicas, type PartitionImage } from '@gregor/metadata'
+import type { Readiness } from './node.ts'
+
+type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
+
+const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
+
+/**
+ * Whether a node has caught up since it started or was fenced, so that the next node may be stopped. This is meant for readiness
+ * probes, which also decide where clients bootstrap. It therefore ignores what could make all nodes unready together: replicas that
+ * fall behind later or are being added, and partitions without a leader, which may be waiting for a node that has not started yet.
+ */
+export class CaughtUp {
+  readonly #controller: Controller
+  readonly #nodeId: BrokerId
+  /** The replicas that no check has found in sync since the last change of this broker's registration; undefined = all. */
+  #pending: ReadonlySet<string> | undefined
+
+  constructor(controller: Controller, nodeId: BrokerId) {
+    this.#controller = controller
+    this.#nodeId = nodeId
+    controller.onDelta(({ brokers }) => {
+      if (brokers.includes(nodeId)) this.#pending = undefined
+    })
+  }
+
+  /** To be called only while the node is ready, because its metadata may be outdated otherwise. */
+  check(): Readiness {
+    const { image, quorumStatus } = this.#controller
+    const shouldVote = image.quorumMembers.get(this.#nodeId)?.voter === true
+    if (shouldVote && !(quorumStatus?.voting === true && quorumStatus.confState.voters.includes(this.#nodeId))) {
+      return { ready: false, detail: 'catching up: not a voter of the quorum again yet' }
+    }
+    const [first, ...others] = this.#stillPending().filter(({ leader }) => leader !== NO_BROKER)
+    if (first === undefined) return { ready: true, detail: 'caught up' }
+    const more = others.length === 0 ? '' : ` and ${others.length} more`
+    return { ready: false, detail: `catching up: ${first.topic}-${first.partition}${more}` }
+  }
+
+  #stillPending(): PartitionImage[] {
+    if (this.#pending?.size === 0) return []
+    const { image } = this.#controller
+    const pending = [...image.partitionsOf(this.#nodeId)].filter((partition) => {
+      if (partition.isr.includes(this.#nodeId) || this.#pending?.has(keyOf(partition)) === false) return false
+      const move = image.reassignment(partition.topicId, partition.partition)
+      return move === undefined || !addingReplicas(move).includes(this.#nodeId)
+    })
+    this.#pending = new Set(pending.map(keyOf))
+    return pending
+  }
+}

@@ -1,0 +1,118 @@
+// A recovery from a survivor that was behind, while the other nodes are down. They return afterwards with their old disks.
+import { BrokerId, silentLogger } from '@gregor/base'
+import { parseBrokerConfig } from '@gregor/config'
+import { planRecovery } from '@gregor/controller'
+import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
+import { type PeerConnection, PeerError, type Peers } from '@gregor/rpc'
+import { expect, test } from '@jest/globals'
+import { Stage } from '../support/stage.ts'
+
+const unreachable: Peers = {
+  connect: (address) =>
+    ({
+      address,
+      call: () => Promise.reject(new PeerError('broken', 'down')),
+      close: () => {}
+    }) as unknown as PeerConnection
+}
+
+async function recover({ cluster }: Stage): Promise<void> {
+  const { raft } = cluster.node(1).storage
+  const plan = await planRecovery({
+    nodeId: BrokerId(1),
+    stored: raft.content,
+    address: { host: 'node1', port: 9093 },
+    configured: [],
+    bootstrapServers: [],
+    createPeers: () => unreachable,
+    config: parseBrokerConfig(new Map([['node.id', '1']])).config,
+    wallMs: cluster.clock.wallMs(),
+    logger: silentLogger
+  })
+  if (!plan.ok) throw new Error(plan.error)
+  const { origin, snapshot, hardState } = plan.value.write
+  raft.put({ origin, snapshot, hardState, entries: [] }, true)
+}
+
+async function createOn(stage: Stage, name: string, brokerIds: number[]): Promise<void> {
+  const topic = {
+    name,
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments: [{ partitionIndex: 0, brokerIds }],
+    configs: []
+  }
+  const answer = await stage.ask(CreateTopicsApi, { topics: [topic], timeoutMs: 10_000 }, { node: 2 })
+  expect(answer!.topics[0]!.errorCode).toBe(0)
+}
+
+const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
+
+/** Node 1 dies; the others then take records, a topic and a partition that it never learns of. */
+async function survivorBehind(): Promise<Stage> {
+  const stage = await Stage.start({ 'min.insync.replicas': 2, 'auto.leader.rebalance.enable': 'false' }, 3)
+  await createOn(stage, 'orders', [1, 2, 3])
+  await createOn(stage, 'grown', [2])
+  expect(await stage.produce('orders')).toBe(0)
+  await stage.pass(1_000)
+  stage.cluster.node(1).kill()
+  await stage.until(() => stateOf(stage, 'orders').leader === 2)
+  await stage.pass(1_000)
+  await createOn(stage, 'forgotten', [2])
+  const topics = [{ name: 'grown', count: 2, assignments: [{ brokerIds: [2] }] }]
+  await stage.ask(CreatePartitionsApi, { topics, timeoutMs: 10_000, validateOnly: false }, { node: 2 })
+  for (const topic of ['orders', 'orders', 'forgotten']) expect(await stage.produce(topic, { node: 2 })).toBe(0)
+  return stage
+}
+
+const allVote = ({ cluster }: Stage): boolean =>
+  cluster.atEase() &&
+  cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
+
+test.each(['were stopped', 'kept running'])(
+  'keeps records, logs and epochs of nodes that %s during a recovery',
+  async (how) => {
+    const stage = await survivorBehind()
+    const { cluster } = stage
+    const before = { ...stateOf(stage, 'orders'), brokerEpoch: stage.node(2).controller.image.appliedIndex }
+    const allocating = stage.node(2).controller.client.allocateProducerIds()
+    await stage.pass(1_000)
+    const { first, count } = await allocating
+    if (how === 'were stopped') for (const id of [2, 3]) cluster.node(id).kill()
+    await recover(stage)
+    for (const node of cluster.nodes) node.boot()
+    await stage.until(() => allVote(stage))
+
+    expect([1, 2, 3].map((id) => stage.log('orders', id).logEndOffset)).toEqual([3, 3, 3])
+    const { image, lifecycle } = stage.node(1).controller
+    expect(stateOf(stage, 'orders').leaderEpoch).toBeGreaterThan(before.leaderEpoch)
+    expect(lifecycle.brokerEpoch).toBeGreaterThan(before.brokerEpoch)
+    expect(image.nextProducerId).toBeGreaterThanOrEqual(first + count)
+    expect(image.topicByName('forgotten')).toBeUndefined()
+    await stage.pass(120_000)
+    const names = await cluster.node(2).disk.list('/data')
+    const stray = names.find((name) => /^forgotten-0\..*-stray$/.test(name))!
+    expect((await cluster.node(2).disk.stat(`/data/${stray}/00000000000000000000.log`))!.size).toBeGreaterThan(0)
+    expect(names).not.toContain('grown-1')
+
+    // From now on a deleted topic frees its disk space again.
+    await stage.ask(DeleteTopicsApi, { topicNames: ['orders'], topics: [], timeoutMs: 10_000 }, { version: 5 })
+    await stage.pass(120_000)
+    expect((await cluster.node(2).disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual([])
+  }
+)
+
+test('serves from the survivor alone when the other nodes never return', async () => {
+  const stage = await survivorBehind()
+  for (const id of [2, 3]) stage.cluster.node(id).kill()
+  await recover(stage)
+  // A second run, as after a crash that hid the result of the first.
+  await recover(stage)
+  stage.cluster.node(1).boot()
+  await stage.until(() => stage.cluster.node(1).running?.readiness.ready === true, 15_000)
+  await stage.pass(100)
+  expect(stage.node(1).controller.image.topicByName('orders')!.partitions[0]!.leader).toBe(1)
+  expect(stage.log('orders').logEndOffset).toBe(1)
+})
