@@ -1,6 +1,8 @@
 import { ErrorCode } from '@gregor/protocol'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
+import { atLeaders } from './at-leaders.ts'
 import type { Cluster } from './cluster.ts'
+import type { Connection } from './connection.ts'
 import { byLeader, leadersOf } from './leaders.ts'
 import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
 
@@ -32,23 +34,44 @@ export async function listOffsets(
   const groups = byLeader(partitions, await leadersOf(cluster, partitions))
   await Promise.all(
     Array.from(groups, async ([leader, items]) => {
-      const connection = await cluster.broker(leader)
-      const { topics } = await connection.request(ListOffsetsApi, {
-        replicaId: consumerReplicaId,
-        isolationLevel: readCommitted ? 1 : 0,
-        timeoutMs: 5000,
-        topics: byTopic(items).map(({ name, items: own }) => ({
-          name,
-          partitions: own.map(({ partition }) => ({ partitionIndex: partition, timestamp }))
-        }))
-      })
-      for (const { name, partitions: all } of topics)
-        for (const { partitionIndex, offset, errorCode } of all)
-          answers.set(partitionText({ topic: name, partition: partitionIndex }), {
-            offset: errorCode === ErrorCode.NONE ? offset : -1,
-            errorCode
-          })
+      const found = await listOffsetsAt(await cluster.broker(leader), items, { timestamp, readCommitted })
+      for (const [name, answer] of found) answers.set(name, answer)
     })
   )
   return answers
+}
+
+/**
+ * The partitions, by `partitionText`, whose leader cannot use its log. The metadata does not show these: a broker stays the leader
+ * if no other replica may replace it. Leaders that cannot be reached are left out.
+ */
+export async function failedLeaderLogs(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Set<string>> {
+  const failed = new Set<string>()
+  await atLeaders(cluster, partitions, async (leader, led) => {
+    for (const [name, { errorCode }] of await listOffsetsAt(leader, led, { timestamp: logPlace.latest }))
+      if (errorCode === ErrorCode.KAFKA_STORAGE_ERROR) failed.add(name)
+  })
+  return failed
+}
+
+async function listOffsetsAt(
+  leader: Connection,
+  partitions: readonly TopicPartition[],
+  { timestamp, readCommitted = false }: { readonly timestamp: number; readonly readCommitted?: boolean }
+): Promise<[string, OffsetAnswer][]> {
+  const { topics } = await leader.request(ListOffsetsApi, {
+    replicaId: consumerReplicaId,
+    isolationLevel: readCommitted ? 1 : 0,
+    timeoutMs: 5000,
+    topics: byTopic(partitions).map(({ name, items }) => ({
+      name,
+      partitions: items.map(({ partition }) => ({ partitionIndex: partition, timestamp }))
+    }))
+  })
+  return topics.flatMap(({ name, partitions: all }) =>
+    all.map(({ partitionIndex, offset, errorCode }): [string, OffsetAnswer] => [
+      partitionText({ topic: name, partition: partitionIndex }),
+      { offset: errorCode === ErrorCode.NONE ? offset : -1, errorCode }
+    ])
+  )
 }

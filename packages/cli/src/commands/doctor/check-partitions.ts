@@ -8,6 +8,8 @@ export interface ExaminedPartition {
   readonly replicas: number
   readonly inSync: number
   readonly minInsyncReplicas: number
+  /** The leader cannot use its log. */
+  readonly logFailed?: boolean
 }
 
 const name = ({ topic, partition }: ExaminedPartition): string => `${topic}-${partition}`
@@ -16,7 +18,8 @@ const name = ({ topic, partition }: ExaminedPartition): string => `${topic}-${pa
 export function checkPartitions(partitions: readonly ExaminedPartition[]): Check {
   const findings: Finding[] = []
   const offline = partitions.filter(({ leader }) => leader < 0)
-  const led = partitions.filter(({ leader }) => leader >= 0)
+  const failed = partitions.filter(({ logFailed }) => logFailed === true)
+  const led = partitions.filter(({ leader, logFailed }) => leader >= 0 && logFailed !== true)
   const least = ({ minInsyncReplicas, replicas }: ExaminedPartition): number => Math.min(minInsyncReplicas, replicas)
   const below = led.filter((partition) => partition.inSync < least(partition))
   const behind = led.filter((partition) => partition.inSync < partition.replicas && !below.includes(partition))
@@ -28,6 +31,11 @@ export function checkPartitions(partitions: readonly ExaminedPartition[]): Check
   const why = (list: readonly ExaminedPartition[]): string =>
     `\`gregor why ${list[0] === undefined ? '' : name(list[0])}\``
   tell(offline, 'without a leader', `${why(offline)} shows which broker must come back`)
+  tell(
+    failed,
+    'offline, because the log of the leader is damaged or its disk is missing',
+    `${why(failed)} shows the broker and what to do`
+  )
   tell(
     below,
     'below min.insync.replicas, so that acks=all is refused',

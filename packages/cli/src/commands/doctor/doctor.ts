@@ -1,4 +1,5 @@
 import type { Cluster } from '../../client/cluster.ts'
+import { failedLeaderLogs } from '../../client/offsets.ts'
 import { partitionText } from '../../client/partitions.ts'
 import { CommandError } from '../../faults.ts'
 import { count } from '../../format/table.ts'
@@ -87,7 +88,7 @@ async function examinedPartitions(cluster: Cluster): Promise<ExaminedPartition[]
     names.map((name) => ({ kind: 'topic', name })),
     ['min.insync.replicas']
   )
-  return topics.flatMap(({ name, partitions }) =>
+  const examined = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, leaderId, replicaNodes, isrNodes }) => ({
       topic: name ?? '',
       partition: partitionIndex,
@@ -100,6 +101,8 @@ async function examinedPartitions(cluster: Cluster): Promise<ExaminedPartition[]
       minInsyncReplicas: Number(configs.get(`topic ${name}`)?.[0]?.value ?? 1)
     }))
   )
+  const failed = await failedLeaderLogs(cluster, examined)
+  return examined.map((each) => ({ ...each, logFailed: failed.has(partitionText(each)) }))
 }
 
 /** How long to watch whether brokers copy anything. */

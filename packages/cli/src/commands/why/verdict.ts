@@ -30,6 +30,8 @@ export interface PartitionFacts {
   readonly minInsyncReplicas: number
   /** Whether configs of the topic limit how fast replicas copy. */
   readonly throttled?: boolean
+  /** The leader cannot use its log. */
+  readonly leaderLogFailed?: boolean
   /** Set while the partition moves to other brokers. */
   readonly move?: Move
 }
@@ -56,8 +58,8 @@ export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   return { status: statusOf(facts), replicas, acksAll, todo: whatToDo(facts, replicas) }
 }
 
-function statusOf({ state, minInsyncReplicas, move }: PartitionFacts): PartitionVerdict['status'] {
-  if (state.leader < 0) return 'offline'
+function statusOf({ state, minInsyncReplicas, move, leaderLogFailed }: PartitionFacts): PartitionVerdict['status'] {
+  if (state.leader < 0 || leaderLogFailed === true) return 'offline'
   const required = requiredReplicas(state.replicas, move)
   if (state.isr.length < Math.min(minInsyncReplicas, required)) return 'below min.insync.replicas'
   return state.isr.length < required ? 'under-replicated' : 'healthy'
@@ -78,7 +80,7 @@ function judgeReplica(facts: PartitionFacts, broker: number): ReplicaVerdict {
   return { broker, role: 'not in sync', note: fallback }
 }
 
-function noteOf({ state, brokers, replicas }: PartitionFacts, broker: number): string | null {
+function noteOf({ state, brokers, replicas, leaderLogFailed }: PartitionFacts, broker: number): string | null {
   const known = brokers.find(({ id }) => id === broker)
   const facts = replicas.get(broker)
   if (known === undefined) return `broker ${broker} is not registered in the cluster`
@@ -91,6 +93,7 @@ function noteOf({ state, brokers, replicas }: PartitionFacts, broker: number): s
   const missing = facts.logBytes === undefined
   if (missing && facts.offlineDirs.length > 0)
     return `broker ${broker} has no log of it in its online log dirs; ${facts.offlineDirs.join(', ')} is offline`
+  if (leaderLogFailed === true && broker === state.leader) return 'its log is damaged, or its disk is missing'
   if (missing) return `broker ${broker} has no log of it yet`
   if (state.offline.includes(broker)) return `its log on broker ${broker} is offline`
   if (state.isr.includes(broker)) return moveOf(facts)
@@ -115,12 +118,22 @@ function copyOf(
   return { ownBytes, leaderBytes, ...(growth === undefined ? {} : { growth }) }
 }
 
-function judgeAcksAll({ state, minInsyncReplicas, move }: PartitionFacts): PartitionVerdict['acksAll'] {
+function judgeAcksAll({
+  state,
+  minInsyncReplicas,
+  move,
+  leaderLogFailed
+}: PartitionFacts): PartitionVerdict['acksAll'] {
   const inSync = state.isr.length
   // As many as it has, if that is less.
   const least = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
   const stands = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
   if (state.leader < 0) return { accepted: false, text: `there is no leader to take records (${stands})` }
+  if (leaderLogFailed === true)
+    return {
+      accepted: false,
+      text: 'reads and writes are refused with KAFKA_STORAGE_ERROR, because the leader cannot use its log'
+    }
   if (inSync < least)
     return {
       accepted: false,
@@ -135,7 +148,7 @@ function judgeAcksAll({ state, minInsyncReplicas, move }: PartitionFacts): Parti
 }
 
 function whatToDo(
-  { topic, state, brokers, replicas: asked, throttled, move }: PartitionFacts,
+  { topic, state, brokers, replicas: asked, throttled, move, leaderLogFailed }: PartitionFacts,
   replicas: readonly ReplicaVerdict[]
 ): string[] {
   const todo: string[] = []
@@ -149,6 +162,10 @@ function whatToDo(
       `only if ${which.length > 0 ? 'that is' : 'all complete replicas are'} lost for good: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that it does not have`
     )
   }
+  if (leaderLogFailed === true)
+    todo.push(
+      `the log of broker ${state.leader} names the cause; docs/runbooks/log-failed.md explains how to restore the records or give them up`
+    )
   if (move === undefined) todo.push(...sharedHosts(state.replicas, brokers))
   // A replica that leaves need not catch up.
   const behind = replicas.filter(

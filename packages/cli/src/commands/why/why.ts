@@ -1,5 +1,6 @@
 import type { Address } from '../../client/address.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { failedLeaderLogs } from '../../client/offsets.ts'
 import { CommandError, usageError } from '../../faults.ts'
 import { list, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
@@ -57,7 +58,8 @@ export async function explainPartition(
   const later = isCopying ? await askAll([state.leader, ...behind]) : first
   const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
   const move = (await movesOf(cluster)).get(name)
-  const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled }
+  const leaderLogFailed = (await failedLeaderLogs(cluster, [{ topic, partition }])).size > 0
+  const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed }
   const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
   const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }, admin), replicas) : null
   const todo = [...verdict.todo, ...(tier?.todo ?? [])]

@@ -134,6 +134,11 @@ describe('partitions', () => {
       { replicas: 2, inSync: 2 },
       ['remark: 1 partition without a spare replica (min.insync.replicas equals the number of replicas): t-0']
     ],
+    [
+      'reports a leader that cannot use its log as a problem',
+      { replicas: 1, inSync: 1, minInsyncReplicas: 1, logFailed: true },
+      ['problem: 1 partition offline, because the log of the leader is damaged or its disk is missing: t-0']
+    ],
     ['alone', { replicas: 1, inSync: 1, minInsyncReplicas: 1 }, ['remark: 1 partition with a single replica: t-0']]
   ])('%s', (_, change, findings) => {
     expect(told(checkPartitions([partition(change)]))).toEqual(findings)

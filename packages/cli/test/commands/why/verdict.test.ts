@@ -41,6 +41,13 @@ describe('a partition', () => {
     })
   })
 
+  test('is offline if its leader cannot use its log, although the metadata names a leader', () => {
+    const verdict = judgePartition({ ...facts({ isr: [1, 2, 3] }), leaderLogFailed: true })
+    expect(verdict).toMatchObject({ status: 'offline', acksAll: { accepted: false } })
+    expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its disk is missing')
+    expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
+  })
+
   test('whose replicas share a host, though there are others', () => {
     const on = (hosts: readonly string[], racks: readonly string[] = []): readonly string[] => {
       const brokers = hosts.map((host, index) => ({
