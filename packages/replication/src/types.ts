@@ -92,6 +92,8 @@ export interface FetchRequest {
   readonly followerReads?: FollowerReads | undefined
   /** False = records in the tier are only asked for, and not waited for beyond `maxWaitMs`. */
   readonly waitsForTier?: boolean | undefined
+  /** For a reader that decodes the records: a damaged batch in a file fails the log, and another replica takes over. */
+  readonly checkCrc?: boolean | undefined
   /** Undefined = there is memory for `maxBytes`. */
   readonly room?: FetchRoom | undefined
 }

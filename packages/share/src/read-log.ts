@@ -21,6 +21,8 @@ export function readLog(
   const epochs = { currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH }
   const entries = [{ topicId, partition, fetchOffset: Offset(fetchOffset), maxBytes, ...epochs }]
   return new Promise((resolve) => {
-    replicas.fetch({ maxWaitMs: 0, minBytes: 0, maxBytes, entries, ...more }, ([outcome]) => resolve(outcome!))
+    replicas.fetch({ maxWaitMs: 0, minBytes: 0, maxBytes, entries, checkCrc: true, ...more }, ([outcome]) =>
+      resolve(outcome!)
+    )
   })
 }

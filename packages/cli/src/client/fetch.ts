@@ -1,5 +1,14 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { type BatchHeader, type KafkaRecord, batchesOf, isControl, prepareZstd, recordsOf } from '@gregor/protocol'
+import {
+  type BatchHeader,
+  type KafkaRecord,
+  batchesOf,
+  hasValidCrc,
+  isControl,
+  isTransactional,
+  prepareZstd,
+  recordsOf
+} from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { createAbortedFilter, type AbortedTransaction } from './aborted.ts'
 import type { Connection } from './connection.ts'
@@ -107,7 +116,10 @@ function taken(
   const isAborted = createAbortedFilter(bytes, aborted)
   let nextOffset = from
   for (const batch of batchesOf(bytes)) {
-    if (!isAborted(batch) && !isControl(batch.attributes)) batches.push(batch)
+    // Damage may make a batch look like one to skip. It is kept then, so that reading it fails.
+    const maySkip =
+      (isControl(batch.attributes) || isTransactional(batch.attributes)) && hasValidCrc(bytes, batch.position)
+    if (!maySkip || (!isAborted(batch) && !isControl(batch.attributes))) batches.push(batch)
     nextOffset = Math.max(nextOffset, batch.lastOffset + 1)
   }
   return { records: new FetchedRecords(bytes, batches, from), nextOffset }

@@ -3,7 +3,14 @@ import { decompress } from '../compression/compression.ts'
 import { ErrorCode } from '../errors.ts'
 import { ProtocolError } from '../wire/protocol-error.ts'
 import { Reader } from '../wire/reader.ts'
-import { attributesOf, type BatchHeader, compressionOf, hasLogAppendTime, readBatchHeader } from './batch.ts'
+import {
+  attributesOf,
+  type BatchHeader,
+  compressionOf,
+  hasLogAppendTime,
+  hasValidCrc,
+  readBatchHeader
+} from './batch.ts'
 import { BATCH_HEADER_BYTES, RECORD_BYTES_MIN } from './layout.ts'
 import type { KafkaRecord, RecordHeader } from './record.ts'
 import { readVarint, readVarlong } from './varint.ts'
@@ -36,8 +43,9 @@ function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)
 }
 
-/** A reader of the uncompressed records of a batch. */
+/** A reader of the uncompressed records of a batch. All decoding begins here, so this checks the checksum. */
 export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: number): Reader {
+  if (!hasValidCrc(buffer, header.position)) throw corrupt(header, 'it does not match its checksum')
   const codec = compressionOf(attributesOf(buffer, header.position))
   if (!isCompressionCodec(codec)) throw corrupt(header, `compression ${codec} is not known`)
   const compressed = buffer.subarray(header.position + BATCH_HEADER_BYTES, header.position + header.sizeBytes)

@@ -1,7 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import {
+  BATCH,
   buildRecordBatch,
   CompressionCodec,
+  computeCrc,
   hasDeleteHorizon,
   hasValidCrc,
   keepRecords,
@@ -66,6 +68,7 @@ describe('records that are kept of a batch', () => {
   test('are not looked for in a batch that has something behind them', () => {
     const whole = Buffer.concat([buildRecordBatch({ records }), Buffer.alloc(1)])
     whole.writeInt32BE(whole.length - 12, 8)
+    whole.writeUInt32BE(computeCrc(whole), BATCH.CRC)
     expect(() => skimRecords(whole, readBatchHeader(whole), bytesMax)).toThrow('1 bytes follow the last record')
   })
 })

@@ -83,15 +83,26 @@ describe('a batch that is not sound', () => {
   const read = (batch: Buffer): KafkaRecord[] => [...recordsOf(batch, { decompressedBytesMax: 10_000 })]
   const corrupt = expect.objectContaining({ code: ErrorCode.CORRUPT_MESSAGE })
 
+  test('is refused when any bit under its checksum is flipped', () => {
+    const batch = buildRecordBatch({ records })
+    for (let bit = BATCH.CRC * 8; bit < batch.length * 8; bit++) {
+      const damaged = Buffer.from(batch)
+      damaged[bit >> 3]! ^= 1 << (bit & 7)
+      expect(() => read(damaged)).toThrow('record batch at offset 0: it does not match its checksum')
+    }
+  })
+
   test('is refused when it has fewer records than it says', () => {
     const batch = buildRecordBatch({ records })
     batch.writeInt32BE(2_000_000_000, BATCH.COUNT)
+    batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
     expect(() => read(batch)).toThrow(corrupt)
   })
 
   test('is refused when it has more', () => {
     const batch = buildRecordBatch({ records: [...records, ...records] })
     batch.writeInt32BE(1, BATCH.COUNT)
+    batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
     expect(() => read(batch)).toThrow(/bytes follow the last record/)
   })
 

@@ -9,6 +9,7 @@ import {
   buildRecordBatch,
   ErrorCode,
   errorInfo,
+  hasValidCrc,
   isControl,
   prepareZstd,
   recordsOf
@@ -139,6 +140,10 @@ export class BrokerLog implements SchemasLog {
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
     for (const batch of batchesOf(bytes)) {
+      // To skip it would lose schemas that another replica still has, and give their ids to others.
+      if (!hasValidCrc(bytes, batch.position)) {
+        throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
+      }
       if (isAborted(batch) || isControl(batch.attributes)) continue
       try {
         for (const { key, value, offset, timestamp } of recordsOf(bytes, {

@@ -221,7 +221,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
       this.#take(found, cached)
       return true
     }
-    this.#readFile(entry, found, source, this.#request.room === undefined ? options : { ...options, batchBytesMax })
+    const fromFile = { ...options, checkCrc: this.#request.checkCrc === true }
+    this.#readFile(entry, found, source, this.#request.room === undefined ? fromFile : { ...fromFile, batchBytesMax })
     return false
   }
 

@@ -40,7 +40,7 @@ export async function scan(
   let next: Offset = led.log.logStartOffset
   while (next < end) {
     ledBy(partitions, where, led.leader)
-    const read = await led.log.read(next, { maxBytes: CHUNK_BYTES, upTo: end, minOneBatch: true })
+    const read = await led.log.read(next, { maxBytes: CHUNK_BYTES, upTo: end, minOneBatch: true, checkCrc: true })
     if (read.nextOffset <= next)
       throw new Error(`${led.partition.name}: nothing to read at offset ${next}, below ${end}`)
     await scans.run(async () => {

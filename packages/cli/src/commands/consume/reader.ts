@@ -63,7 +63,7 @@ export class PartitionReader {
     const answers = await Promise.all(Array.from(groups, ([leader, own]) => this.#ask(leader, own)))
     failures.push(...answers.filter((answer) => typeof answer === 'string'))
     const fetched = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer))
-    for (const { errorCode } of fetched) if (errorCode !== ErrorCode.NONE) failures.push(answerText(errorCode))
+    for (const answer of fetched) if (answer.errorCode !== ErrorCode.NONE) failures.push(failureText(answer))
     const taken = fetched.map((answer) => this.#take(answer))
     await this.#judge(failures)
     return taken
@@ -112,4 +112,11 @@ export class PartitionReader {
     if (clock.monotonicMs() - this.#failingSince > retryMs) throw new CommandError(failures[0]!)
     await pause(waitMs)
   }
+}
+
+/** A fetch response has no message, so it cannot name a damaged file or object. */
+function failureText(answer: FetchedPartition): string {
+  if (answer.errorCode !== ErrorCode.KAFKA_STORAGE_ERROR) return answerText(answer.errorCode)
+  const name = partitionText(answer)
+  return `${name}: the broker cannot read offset ${answer.nextOffset} (KAFKA_STORAGE_ERROR): its disk has failed, or the records are damaged or missing. \`gregor why ${name}\` names the cause`
 }
