@@ -313,9 +313,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   startEpoch(epoch: LeaderEpoch): void {
-    const { epochs, logEndOffset } = this.#state
+    const { epochs, logEndOffset, config } = this.#state
     // The epochs of an empty log are not worth saving: thousands of new partitions would each write a file.
-    if (!epochs.assign(epoch, logEndOffset) || logEndOffset === 0) return
+    // A tiered log saves them, so that its folder shows at the next start that it is empty and not lost.
+    if (!epochs.assign(epoch, logEndOffset) || (logEndOffset === 0 && !isTiered(config))) return
     this.#state.epochsChanged = true
     this.#host.noteEpochs(this)
   }

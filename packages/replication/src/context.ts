@@ -5,7 +5,7 @@ import type { ReplicationConfig, ReplicationLimits } from './config.ts'
 import type { BrokerDirectory } from './core/leader-state.ts'
 import type { ReplicationMeters } from './metrics/replication-metrics.ts'
 import type { OwnRegistration } from './ports.ts'
-import type { ColdRecordsOf } from './requests/cold-records.ts'
+import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
 /** A larger batch is read from a file only once there is memory for it: several such reads at a time would take too much. */
@@ -21,6 +21,7 @@ export interface ReplicationContext {
   readonly logger: Logger
   /** Undefined = this broker has no tier. */
   readonly coldRecordsOf: ColdRecordsOf | undefined
+  readonly tierRemainsOf: TierRemainsOf | undefined
   readonly meters: ReplicationMeters
   /** How slow other brokers are. */
   readonly detector: FailureDetector

@@ -11,5 +11,5 @@ export type {
   PrepareBatch
 } from './ports.ts'
 export { ReplicaManager, type ReplicaManagerOptions } from './replica-manager.ts'
-export type { ColdRecords, ColdRecordsOf } from './requests/cold-records.ts'
+export type { ColdRecords, ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 export { NotLeaderError } from './requests/scan.ts'

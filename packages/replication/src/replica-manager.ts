@@ -25,7 +25,7 @@ import { keepGauges } from './metrics/replica-gauges.ts'
 import { createMeters } from './metrics/replication-metrics.ts'
 import type { IsrAuthority, LeadStream, OpenFollowStream, OwnRegistration, PrepareBatch } from './ports.ts'
 import { Appender } from './requests/append.ts'
-import type { ColdRecordsOf } from './requests/cold-records.ts'
+import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import { RecordDeleter } from './requests/delete-records.ts'
 import { Fetcher } from './requests/fetch.ts'
 import { PartitionQueries } from './requests/partition-queries.ts'
@@ -48,6 +48,7 @@ export interface ReplicaManagerOptions {
   readonly prepareBatch: PrepareBatch
   /** Undefined = this broker has no tier. */
   readonly coldRecordsOf?: ColdRecordsOf | undefined
+  readonly tierRemainsOf?: TierRemainsOf | undefined
   /** A hint for the controller, never waited for: the stream to, or from, a broker broke. */
   readonly reportPeerDown: (broker: BrokerId) => void
   /** `settled` became true. */
@@ -226,6 +227,7 @@ function contextOf(options: ReplicaManagerOptions): ReplicationContext {
     config,
     limits: { ...defaultReplicationLimits, ...limits },
     coldRecordsOf: options.coldRecordsOf,
+    tierRemainsOf: options.tierRemainsOf,
     meters: createMeters(metrics),
     brokers: brokerDirectory(image),
     largeReads: new Gates(1),

@@ -19,6 +19,13 @@ export class BucketError extends Error {
   }
 }
 
+/** The store does not implement the condition of a put with `ifAbsent`. Nothing was written. */
+export class ConditionRefusedError extends BucketError {
+  constructor(message: string) {
+    super('unavailable', message)
+  }
+}
+
 /** An upload of an earlier leader, or one that seemed to fail, has arrived by then or never will. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 

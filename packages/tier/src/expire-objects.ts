@@ -72,6 +72,15 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
+/** A history that was discarded may have noted a later start than this log has. A restore would leave out the records before it. */
+export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
+  const { bucket } = services.ports
+  const noted = await getIfThere(bucket, startKey(log.identity))
+  if (noted === undefined || Number(noted.toString()) <= log.logStartOffset) return
+  signal.throwIfAborted()
+  await bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(log.logStartOffset))))
+}
+
 function falseIfFull(error: unknown): false {
   if (error instanceof BucketError && error.fault === 'full') return false
   throw error

@@ -1,4 +1,4 @@
-import { bodyOf, type Bucket, BucketError, getIfThere } from './bucket.ts'
+import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfThere } from './bucket.ts'
 
 /** The one object that says whose a prefix is. Two clusters in one prefix would delete each other's objects. */
 export interface Marker {
@@ -38,11 +38,11 @@ export async function claimPrefix(place: BucketPlace, wanted: Marker): Promise<M
   if (found !== undefined) return found
   try {
     await writeMarker(place, wanted, { ifAbsent: true })
-    return wanted
   } catch (error) {
-    if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
+    if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
+    else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
   }
-  // It may be that of another node of this cluster, or this very write, whose first answer was lost.
+  // Also after a success: a store that ignores the condition keeps the last of several writes.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by somebody else`)

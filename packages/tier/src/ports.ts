@@ -1,5 +1,6 @@
 import type { Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
+import type { MetadataImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
 import type { Bucket } from './bucket.ts'
 
@@ -18,6 +19,7 @@ export type TierSettings = Pick<
 export interface TierPorts {
   /** The cluster's part of it. */
   readonly bucket: Bucket
+  readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex'>
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random

@@ -2,6 +2,7 @@ import type { Timer } from '@gregor/base'
 import { isTiered, type PartitionLog } from '@gregor/log'
 import type { ColdRecordsOf } from '@gregor/replication'
 import type { TierPorts, TierSettings } from './ports.ts'
+import { Remains } from './remains.ts'
 import type { TierProblem, TierReport } from './reports.ts'
 import { TierServices } from './services.ts'
 import { TieredPartition } from './tiered-partition.ts'
@@ -11,6 +12,7 @@ const WARNING_PAUSE_MS = 60_000
 
 /** Tiered storage on one broker (KIP-405): looks after the tiered partitions that it leads. */
 export class RemoteLogManager {
+  readonly remains: Remains
   readonly #services: TierServices
   /** All logs that this broker leads. A topic may get its tier at any time. */
   readonly #led = new Map<PartitionLog, TieredPartition | undefined>()
@@ -19,6 +21,7 @@ export class RemoteLogManager {
 
   constructor(ports: TierPorts, settings: TierSettings) {
     this.#services = new TierServices(ports, settings)
+    this.remains = new Remains(this.#services, (log, problem) => this.#tell(log, problem))
     ports.metrics.onScrape(() => this.#measure())
     this.#tickLater()
   }
@@ -47,7 +50,8 @@ export class RemoteLogManager {
   }
 
   reports(): TierReport[] {
-    return [...this.#led.keys()].flatMap((log) => this.#partitionOf(log)?.report() ?? [])
+    const led = [...this.#led.keys()].flatMap((log) => this.#partitionOf(log)?.report() ?? [])
+    return [...led, ...this.remains.reports()]
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { LogIdentity } from '@gregor/log'
-import type { BucketFault } from './bucket.ts'
+import { BucketError, type BucketFault } from './bucket.ts'
 
 export type Activity = 'list' | 'upload' | 'delete' | 'read'
 
@@ -16,6 +16,11 @@ export interface TierProblem {
   readonly message: string
   /** When it first failed, in milliseconds since 1970. */
   readonly sinceMs: number
+}
+
+export function problemOf(activity: Activity, error: Error, sinceMs: number): TierProblem {
+  const cause = error instanceof BucketError && error.fault !== 'exists' ? error.fault : 'other'
+  return { activity, cause, message: error.message, sinceMs }
 }
 
 interface Backlog {

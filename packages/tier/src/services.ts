@@ -1,5 +1,6 @@
 import { Gate } from '@gregor/base'
 import type { Bucket } from './bucket.ts'
+import { Histories } from './histories.ts'
 import { TierMeters } from './metrics.ts'
 import type { TierPorts, TierSettings } from './ports.ts'
 import { RateLimit } from './rate-limit.ts'
@@ -19,6 +20,9 @@ export class TierServices {
   readonly meters: TierMeters
   readonly footers: Footers
   readonly chunks: ChunkCache
+  readonly histories: Histories
+  /** Reads that bypass the cache. */
+  readonly ranges: Pick<Bucket, 'get'>
   readonly lists: Pick<Bucket, 'list'>
   readonly uploads = new Gate(UPLOADS_MAX)
   readonly chores = new Gate(CHORES_MAX)
@@ -40,6 +44,8 @@ export class TierServices {
     }
     const lists = new Gate(LISTS_MAX)
     this.lists = { list: (prefix, after) => lists.run(() => ports.bucket.list(prefix, after)) }
+    this.histories = new Histories(ports)
+    this.ranges = limited
     this.footers = new Footers(limited)
     this.chunks = new ChunkCache(ports, limited)
     this.#settings = settings
@@ -52,6 +58,7 @@ export class TierServices {
 
   configure(settings: TierSettings): void {
     this.#settings = settings
+    this.histories.invalidate()
     this.copyRate.bytesPerSecond = settings['remote.log.manager.copy.max.bytes.per.second']
     this.#fetchRate.bytesPerSecond = settings['remote.log.manager.fetch.max.bytes.per.second']
     this.chunks.bytesMax = settings['remote.log.index.file.cache.total.size.bytes']

@@ -2,10 +2,11 @@ import { asError, Offset } from '@gregor/base'
 import { isTiered, localRetention, type LocalSegment, type PartitionLog } from '@gregor/log'
 import { BucketError, LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
+import type { Stamp } from './core/object-keys.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
-import { expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
+import { correctStartNote, expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
 import { ColdReader, missingRecords } from './read/cold-reader.ts'
-import type { Activity, TierProblem, TierReport, UploadHold } from './reports.ts'
+import { type Activity, problemOf, type TierProblem, type TierReport, type UploadHold } from './reports.ts'
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
 
@@ -15,6 +16,7 @@ export class TieredPartition {
   readonly reader: ColdReader
   readonly #services: TierServices
   readonly #catalog: Catalog
+  readonly #stamp: Stamp | undefined
   readonly #closed = new AbortController()
   readonly #problems = new Map<Activity, TierProblem>()
   readonly #onProblem: (problem: TierProblem | undefined) => void
@@ -22,6 +24,7 @@ export class TieredPartition {
   #segments: readonly LocalSegment[] = []
   #isRunning = false
   #isDue = false
+  #hasNotes = false
   /** When the bucket may have objects that the catalog lacks, by the monotonic clock. */
   #listAgainMs: number[] = []
   #uploadedMs: number | undefined
@@ -32,7 +35,8 @@ export class TieredPartition {
     this.log = log
     this.#services = services
     this.#onProblem = onProblem
-    this.#catalog = new Catalog(services.lists, services.footers, log)
+    this.#catalog = new Catalog(services, log)
+    this.#stamp = services.histories.stamp()
     const list = (): Promise<void> => this.#list()
     this.reader = new ColdReader({
       services,
@@ -50,6 +54,7 @@ export class TieredPartition {
 
   /** Does what is due. A round that is under way does it when its present upload is over. */
   tick(): void {
+    this.reader.forgetDeletedDamage()
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
     // The backlog grows while a slow bucket holds up the round. A log that fails says so itself.
@@ -153,12 +158,7 @@ export class TieredPartition {
   #note(activity: Activity, error: Error | undefined): void {
     const before = this.#problems.get(activity)
     if (error === undefined) return void (this.#problems.delete(activity) && this.#onProblem(undefined))
-    const problem: TierProblem = {
-      activity,
-      cause: error instanceof BucketError && error.fault !== 'exists' ? error.fault : 'other',
-      message: error.message,
-      sinceMs: before?.sinceMs ?? this.#services.ports.clock.wallMs()
-    }
+    const problem = problemOf(activity, error, before?.sinceMs ?? this.#services.ports.clock.wallMs())
     this.#problems.set(activity, problem)
     this.#onProblem(problem)
   }
@@ -211,10 +211,19 @@ export class TieredPartition {
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
+  /** Before its first upload, a leader makes sure that a restore from the bucket would use its objects. */
+  async #writeNotes(): Promise<void> {
+    if (this.#hasNotes || this.#isOver) return
+    await this.#services.histories.note(this.log.identity.topicId)
+    await correctStartNote(this.#expiring)
+    this.#hasNotes = true
+  }
+
   /** Resolves with whether there was a segment to upload. */
   async #uploadNext(): Promise<boolean> {
     const { log } = this
     const { ports, meters, copyRate: rate } = this.#services
+    await this.#writeNotes()
     const tiers = await this.#look()
     const segment = nextUpload(tiers, log.lastStableOffset)
     if (segment === undefined || this.#isOver || tiers.tierEndOffset < log.localStartOffset) return false
@@ -225,6 +234,7 @@ export class TieredPartition {
         log,
         segment,
         fromOffset: tiers.tierEndOffset,
+        stamp: this.#stamp,
         rate,
         signal: this.#closed.signal
       })

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { ManualTime } from '../../../test/support/manual-time.ts'
-import { bodyOf, BucketError, listAll } from '../src/bucket.ts'
+import { bodyOf, type Bucket, BucketError, ConditionRefusedError, listAll } from '../src/bucket.ts'
 import { ClusterPrefix } from '../src/cluster-prefix.ts'
+import { probeConditionalWrites } from '../src/conditional-writes.ts'
 import { MemoryBucket } from '../src/memory-bucket.ts'
 
 const body = bodyOf(Buffer.from('x'))
@@ -75,5 +76,29 @@ describe('the prefix of a cluster', () => {
     bucket.objects.delete('team/gregor-cluster.json')
     expect(await heir.claim()).toBe('A')
     expect((await lost.look())?.marker).toEqual({ owner: 'B', root: 'A' })
+  })
+})
+
+describe.each(['supported', 'refused', 'ignored'])('a store in which conditional writes are %s', (behavior) => {
+  function store() {
+    const made = world()
+    const put: Bucket['put'] = made.bucket.put.bind(made.bucket)
+    made.bucket.put = (key, content, { ifAbsent = false } = {}) =>
+      ifAbsent && behavior === 'refused'
+        ? Promise.reject(new ConditionRefusedError('not implemented'))
+        : put(key, content, { ifAbsent: ifAbsent && behavior === 'supported' })
+    return made
+  }
+
+  test('is recognized by the probe, which leaves no object', async () => {
+    const { bucket } = store()
+    expect(await probeConditionalWrites(bucket, 'probe')).toBe(behavior)
+    expect(bucket.objects.size).toBe(0)
+  })
+
+  test('gives a prefix to only one of two clusters that claim it together', async () => {
+    const { nodeOf } = store()
+    const claims = await Promise.allSettled(['A', 'B'].map((id) => nodeOf(id).claim()))
+    expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])
   })
 })

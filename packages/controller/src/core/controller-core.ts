@@ -14,6 +14,7 @@ import { lastIndexOf, type Operation, type Outcome } from './outcome.ts'
 import { PreferredLeaders } from './preferred-leaders.ts'
 import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
+import { beginTerm } from './tier/tier-changes.ts'
 
 /** After a longer gap between ticks the process did not run, and could not receive heartbeats: brokers are not at fault. */
 const tickGapMaxMs = 1_000
@@ -83,7 +84,7 @@ export class ControllerCore {
     firstUsers: readonly MetadataRecord[] = []
   ): Operation<void> {
     return (state, context) => {
-      const records: MetadataRecord[] = []
+      const records = beginTerm(state, context)
       if (state.image.clusterId === undefined) {
         records.push({ type: 'cluster', clusterId }, ...foundingLevels(state, firstVoters), ...firstUsers)
         if (firstUsers.length > 0) records.push(...scramSecretRecords(state, context))

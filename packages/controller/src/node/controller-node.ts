@@ -17,6 +17,7 @@ import {
   MetadataStore,
   recoveryIndex,
   supportedFeatures,
+  withBucketSupport,
   unsupportedFeature,
   type Endpoint,
   type MetadataDelta,
@@ -460,8 +461,9 @@ class Node implements ControllerNode {
 
   #registration(): RegisterInput {
     const { nodeId, incarnationId, config, broker, takenOver } = this.#options
+    const hasBucket = config.values['remote.log.storage.system.enable']
     return {
-      ...registrationOf({ nodeId, incarnationId, rack: config.values['broker.rack'] }, broker()),
+      ...registrationOf({ nodeId, incarnationId, rack: config.values['broker.rack'] }, broker(), hasBucket),
       kafkaIncarnationId: takenOver?.run?.incarnationId ?? '',
       kafkaWasKilled: takenOver?.run?.wasKilled ?? false
     }
@@ -473,7 +475,8 @@ const handOverWaitMs = 1_000
 
 function registrationOf(
   self: { readonly nodeId: BrokerId; readonly incarnationId: string; readonly rack: string | undefined },
-  { endpoints, rpcHost, rpcPort, previousBrokerEpoch, storageId }: BrokerDescription
+  { endpoints, rpcHost, rpcPort, previousBrokerEpoch, storageId }: BrokerDescription,
+  hasBucket: boolean
 ): RegisterInput {
   const { nodeId: brokerId, incarnationId, rack } = self
   const address = { rpcHost, rpcPort, listeners: endpoints }
@@ -484,6 +487,6 @@ function registrationOf(
     rack: rack ?? '',
     previousBrokerEpoch,
     storageId,
-    features: supportedFeatures
+    features: withBucketSupport(supportedFeatures, hasBucket)
   }
 }

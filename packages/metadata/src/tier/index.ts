@@ -1,3 +1,5 @@
+export * from './bucket-support.ts'
+export * from './history.ts'
 export * from './leftovers.ts'
 export * from './manifest.ts'
 export * from './origins.ts'

@@ -1,6 +1,7 @@
 import { TopicId } from '@gregor/base'
 import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
+import type { TopicHistory } from './history.ts'
 import type { TopicManifest } from './manifest.ts'
 
 /** A deleted topic whose objects are all there. It can come back. */
@@ -10,6 +11,8 @@ export interface KeptTopic {
   /** No leader epoch or partition epoch of the topic was higher. */
   readonly epoch: number
   readonly manifest: TopicManifest
+  /** The part of its history that precedes this cluster's terms. Undefined = only the bucket has its history. */
+  readonly inherited?: TopicHistory | undefined
 }
 
 /**

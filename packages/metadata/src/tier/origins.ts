@@ -1,6 +1,7 @@
 import type { TopicId } from '@gregor/base'
 import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
+import type { TopicHistory } from './history.ts'
 
 /** What the bucket had of a partition when it came back. */
 export interface PartitionOrigin {
@@ -18,6 +19,8 @@ export interface TopicOrigin {
   /** Its first leader epoch. All earlier records have lower ones. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
+  /** Which of the objects that the bucket had then count. Earlier versions did not record it. */
+  readonly history?: TopicHistory | undefined
 }
 
 /** Stored as configs of a resource type that Kafka does not have. The name is the id of a topic, the value is JSON. */

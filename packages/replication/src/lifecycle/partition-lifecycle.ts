@@ -13,6 +13,7 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
 import { Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
+import { EmptyLeaders } from './empty-leaders.ts'
 import { Resignation } from './resignation.ts'
 import { restartOf } from './restored-logs.ts'
 
@@ -34,6 +35,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #context: ReplicationContext
   readonly #partitionPorts: PartitionPorts
   readonly #damaged: DamagedReplicas
+  readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have left their role and wait for the next one. */
   readonly #next: InTurns<Partition>
   /** Deletions under way, by partition name. A new partition of the same name waits for them, since it uses the same folder. */
@@ -54,6 +56,7 @@ export class PartitionLifecycle implements PartitionHost {
     )
     const onWithdrawn = (partition: Partition): void => this.#onWithdrawn(partition)
     this.#damaged = new DamagedReplicas({ context, alterPartition, logs, onWithdrawn })
+    this.#emptyLeaders = new EmptyLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
   }
 
   /** Whether every log is open, and every partition has the role that the metadata gave it. */
@@ -65,7 +68,9 @@ export class PartitionLifecycle implements PartitionHost {
   host(metadata: PartitionImage, options: { readonly isNew: boolean }): void {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
-    this.settle(present ?? this.#create(metadata, options))
+    const partition = present ?? this.#create(metadata, options)
+    this.#emptyLeaders.metadataChanged(partition)
+    this.settle(partition)
   }
 
   /** This broker no longer has a replica of the partition: deletes the log. */
@@ -78,6 +83,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.removed = true
     partitions.remove(partition)
     this.#damaged.forget(partition)
+    this.#emptyLeaders.cancel(partition)
     partition.leaveRole()
     this.#noteDeletion(name, this.#delete(partition))
     meters.removePartition(identity.topic, index)
@@ -155,7 +161,10 @@ export class PartitionLifecycle implements PartitionHost {
   async close(): Promise<void> {
     this.#closed = true
     const { partitions } = this.#ports
-    for (const partition of partitions.all()) partition.leaveRole()
+    for (const partition of partitions.all()) {
+      partition.leaveRole()
+      this.#emptyLeaders.cancel(partition)
+    }
     await Promise.allSettled([...partitions.all()].map(({ busy }) => busy ?? Promise.resolve()))
     await Promise.allSettled(this.#deleting.values())
   }
@@ -190,9 +199,13 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports.leaderStreams.roleChanged(partition)
   }
 
-  #lead(partition: Partition, { lastEpoch }: PartitionLog): void {
+  #lead(partition: Partition, log: PartitionLog): void {
     // Until this process has registered, the leaderships in the metadata are those of an earlier process. (B1)
     if (!isRegistered(this.#context)) return
+    const step = this.#emptyLeaders.nextStep(partition, log)
+    if (step === 'wait') return
+    if (step !== 'lead') return this.#prepare(partition, step)
+    const { lastEpoch } = log
     const { leaderEpoch } = partition.metadata
     if (lastEpoch < leaderEpoch) return partition.becomeLeader()
     const reason = `its log has records of epoch ${lastEpoch} already, so it must not lead in epoch ${leaderEpoch}`

@@ -1,6 +1,6 @@
 import { LeaderEpoch, Offset } from '@gregor/base'
 import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log'
-import { type MetadataImage, originOf } from '@gregor/metadata'
+import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 
 /**
  * What has to be done to the log of a restored or undeleted topic before it takes a role; undefined = nothing. The log may be new, or
@@ -10,9 +10,14 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   const origin = originOf(image, log.identity.topicId)
   const start = origin?.partitions[log.identity.partition]
   if (origin === undefined || start === undefined || log.lastEpoch >= origin.epoch) return undefined
-  const { startOffset, endOffset, epochs } = start
+  const { endOffset } = start
   const hasOldTail = log.logEndOffset > endOffset && log.lastEpoch >= 0
   if (log.localStartOffset >= endOffset && !hasOldTail) return undefined
+  return restartAt(log, start)
+}
+
+/** Empties a log, and continues it after records that only the bucket has. */
+export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
   const prefix = {
     endOffset: Offset(endOffset),
     epochs: epochs.map(([epoch, offset]) => ({ epoch: LeaderEpoch(epoch), startOffset: Offset(offset) })),

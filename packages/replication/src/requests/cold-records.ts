@@ -1,5 +1,6 @@
 import type { Offset, TimestampMs } from '@gregor/base'
 import type { LogRead, PartitionLog, TimestampedOffset } from '@gregor/log'
+import type { PartitionOrigin } from '@gregor/metadata'
 
 /** The records of a led partition from its log start up to its local start, which only the tier has (KIP-405). */
 export interface ColdRecords {
@@ -20,5 +21,14 @@ export interface ColdRecords {
 
 /** Undefined = this broker has no tier. */
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
+
+/**
+ * What the tier has of a partition from before a leader epoch; undefined = nothing. A required lookup is repeated until it works or is
+ * aborted. Any other gives undefined when the tier fails or is slow. It never rejects.
+ */
+export type TierRemainsOf = (
+  log: PartitionLog,
+  options: { readonly leaderEpoch: number; readonly isRequired: boolean; readonly signal: AbortSignal }
+) => Promise<PartitionOrigin | undefined>
 
 export const noTierAdvice = 'the records are in the tier, and this broker lacks remote.log.storage.system.enable=true'

@@ -1,5 +1,5 @@
 import { err, NO_EPOCH, Offset, ok, TimestampMs, type LeaderEpoch } from '@gregor/base'
-import type { TimestampedOffset } from '@gregor/log'
+import { isTiered, type TimestampedOffset } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
@@ -16,6 +16,8 @@ import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
+/** How long ListOffsets waits for an elected leader that is looking up the end of the bucket, and how often it checks. */
+const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
 /** Answers queries about the offsets, epochs and producers of partitions. Most need this broker to be the leader. */
 export class PartitionQueries {
@@ -28,7 +30,17 @@ export class PartitionQueries {
   }
 
   readonly listOffset: Replicas['listOffset'] = async (entry, { readCommitted }) => {
-    const led = this.#partitions.findLed(entry.topicId, entry.partition, entry.currentLeaderEpoch)
+    const find = () => this.#partitions.findLed(entry.topicId, entry.partition, entry.currentLeaderEpoch)
+    let led = find()
+    // librdkafka does not repeat a query of watermarks after an error.
+    for (
+      let waitedMs = 0;
+      !led.ok && waitedMs < ROLE_WAIT.maxMs && this.#isAboutToLead(entry);
+      waitedMs += ROLE_WAIT.stepMs
+    ) {
+      await new Promise<void>((resolve) => void this.#context.scheduler.after(ROLE_WAIT.stepMs, resolve))
+      led = find()
+    }
     if (!led.ok) return withoutOffset(led.errorCode)
     switch (entry.timestamp) {
       case OffsetSpec.latest:
@@ -66,6 +78,12 @@ export class PartitionQueries {
     const led = this.#partitions.findLed(topicId, partition, NO_EPOCH)
     if (!led.ok) return { errorCode: led.errorCode, open: false, guard: NO_OFFSET }
     return { errorCode: ErrorCode.NONE, ...led.log.transactionOf(producer) }
+  }
+
+  #isAboutToLead({ topicId, partition: index }: ListOffsetEntry): boolean {
+    const partition = this.#partitions.get(topicId, index)
+    if (partition?.state.role.kind !== 'none' || !isTiered(partition.settings)) return false
+    return partition.metadata.leader === this.#context.self.brokerId
   }
 
   async #byTimestamp(entry: ListOffsetEntry, led: Led, readCommitted: boolean): Promise<ListOffsetOutcome> {

@@ -13,10 +13,11 @@ import { brokerValues } from '@gregor/config'
 import type { ControllerNode } from '@gregor/controller'
 import type { LogManager, PartitionLog } from '@gregor/log'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
-import type { ColdRecordsOf, LeadershipEvent, Replicas } from '@gregor/replication'
+import type { ColdRecordsOf, LeadershipEvent, Replicas, TierRemainsOf } from '@gregor/replication'
 import {
   type Bucket,
   ClusterPrefix,
+  probeConditionalWrites,
   RemoteLogManager,
   type TierReport,
   TopicKeeper,
@@ -84,6 +85,7 @@ export class NodeTier {
       {
         ...platform,
         bucket: this.prefix.bucket,
+        image,
         cacheFolder: join(logDir, CACHE_FOLDER),
         deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
       },
@@ -93,6 +95,8 @@ export class NodeTier {
   }
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#manager?.coldRecordsOf(log)
+
+  readonly remainsOf: TierRemainsOf = (log, options) => this.#manager!.remains.of(log, options)
 
   /** Of the tiered partitions that this node leads. */
   reports(): TierReport[] {
@@ -136,7 +140,14 @@ export class NodeTier {
     const { logger, scheduler } = this.#parts.platform
     try {
       const root = await this.prefix.claim()
+      const conditionalWrites = await probeConditionalWrites(this.prefix.bucket, `probe-${this.#parts.config.nodeId}`)
       this.#claimProblem = undefined
+      if (conditionalWrites !== 'supported') {
+        logger.warn(
+          { conditionalWrites },
+          `the store ${conditionalWrites === 'refused' ? 'refuses' : 'ignores'} conditional writes (If-None-Match), so two clusters that start at the same time can both claim one prefix. Give each cluster its own gregor.tier.prefix`
+        )
+      }
       logger.info({ bucket: this.#parts.config.values['gregor.tier.bucket'], root }, 'the bucket is ready')
     } catch (error) {
       if (this.#isClosed) return

@@ -6,7 +6,8 @@ import {
   NO_BROKER,
   randomUuid,
   shortageAdvice,
-  ShortageRetry
+  ShortageRetry,
+  type Timer
 } from '@gregor/base'
 import { brokerValues, ConfigResourceType } from '@gregor/config'
 import {
@@ -23,7 +24,13 @@ import {
 import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
 import { GroupCoordinator, ShareCoordinator, type ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import { isDiskFailure, type LogManager, openLogManager } from '@gregor/log'
-import { internalTopics, type MetadataDelta, type MetadataRecord, supportedFeatures } from '@gregor/metadata'
+import {
+  internalTopics,
+  type MetadataDelta,
+  type MetadataRecord,
+  supportedFeatures,
+  withBucketSupport
+} from '@gregor/metadata'
 import { ReplicaManager } from '@gregor/replication'
 import { FailureDetector, PeerPool, type PeerServer, type Peers } from '@gregor/rpc'
 import type { NodeConfig } from '../config/node-config.ts'
@@ -42,6 +49,7 @@ import { logDirsOf } from './log-dirs-of.ts'
 import { logEndsOf } from './log-ends.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { markerPorts } from './marker-ports.ts'
+import { checkBucketOfController, missingBucketError } from './missing-bucket.ts'
 import type { NodeTier } from './node-tier.ts'
 import { type DescriptorPlan, descriptorUses, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
 import { topicSettings } from './topic-settings.ts'
@@ -204,6 +212,7 @@ class Node {
   #brokerRequests: BrokerRequests | undefined
   #broker: KafkaBroker | undefined
   #tier: NodeTier | undefined
+  #bucketCheck: Timer | undefined
   #opening = false
   #serving = false
   #settledIndex = 0
@@ -322,6 +331,7 @@ class Node {
     this.#shareStates?.close()
     this.#shareCoordinator?.close()
     this.#tier?.close()
+    this.#bucketCheck?.cancel()
     await this.#replicas?.shutdown()
     this.#brokerPeers?.close()
     logger.info({}, 'shutdown: leaving the quorum')
@@ -343,7 +353,7 @@ class Node {
       nodeId,
       incarnationId,
       clusterId: () => this.#controller?.image.clusterId ?? clusterId ?? '',
-      features: supportedFeatures,
+      features: withBucketSupport(supportedFeatures, values['remote.log.storage.system.enable']),
       directoryId: this.#metadataLog.directoryId
     }
     const peers = platform.createPeers(identity)
@@ -368,6 +378,7 @@ class Node {
       detector,
       prepareBatch,
       coldRecordsOf: openTier && ((log) => this.#tier!.coldRecordsOf(log)),
+      tierRemainsOf: openTier && ((log, options) => this.#tier!.remainsOf(log, options)),
       reportPeerDown: (peer) => this.#peerLost(peer),
       onSettled: () => controller.lifecycle.applied(),
       config: values,
@@ -381,6 +392,10 @@ class Node {
       logs: this.#logs,
       replicas
     })
+    if (openTier === undefined && !this.#config.roles.broker) {
+      const options = { config: this.#config, scheduler: platform.scheduler, onFailure: this.#onFailure }
+      this.#bucketCheck = checkBucketOfController(controller, options)
+    }
     const brokers = new BrokerRequests({
       nodeId,
       image,
@@ -591,6 +606,8 @@ class Node {
     const { brokerEpoch } = controller.lifecycle
     if (this.#serving || this.#opening || brokerEpoch < 0 || controller.image.appliedIndex < brokerEpoch) return
     this.#opening = true
+    const missingBucket = missingBucketError(controller.image, this.#config)
+    if (missingBucket !== undefined) return this.#onFailure(missingBucket)
     this.#broker!.start().then(
       () => {
         this.#serving = true

@@ -13,6 +13,7 @@ import {
   withSlowProcesses,
   withStruckMoves
 } from '../faults/rates.ts'
+import { drawRestores } from '../faults/restore-backup.ts'
 import { withAddressSwaps } from '../faults/swap-addresses.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { hasTier, withTier } from './draw-tier.ts'
@@ -32,7 +33,8 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   const local = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
   const draw = tier || hasTier(seed) ? withTier(local, seed) : local
   if (random.chance(0.02)) return becalmed(draw, random)
-  return random.chance(0.1) ? { ...draw, faults: withSlowProcesses(draw.faults, random) } : draw
+  const faults = random.chance(0.1) ? withSlowProcesses(draw.faults, random) : draw.faults
+  return { ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }
 }
 
 /** The same cluster where everything works, but processes are slow now and then, for long enough that others would notice. */

@@ -14,6 +14,8 @@ export interface Draw extends WorkloadDraw {
   readonly calm: boolean
   /** Simulated time in which clients work before the faults begin. */
   readonly warmUpMs: number
+  /** How often the cluster is restored from a backup, after the warm-up. Undefined = never. */
+  readonly restores?: number
   /** Simulated time with faults. */
   readonly safetyMs: number
   readonly properties: readonly string[]

@@ -5,6 +5,7 @@ import { createWorkloads, wholeShape } from '../workloads/all-workloads.ts'
 import { createTopicsWorkload } from '../workloads/topics.ts'
 import { FaultInjector } from '../faults/fault-injector.ts'
 import type { FaultKind } from '../faults/rates.ts'
+import { restoreBackup } from '../faults/restore-backup.ts'
 import { Violation, type Workload } from '../types.ts'
 import type { BucketStep } from '../world/sim-bucket.ts'
 import { SimCluster } from '../world/sim-cluster.ts'
@@ -137,6 +138,8 @@ class Run {
     }
     for (const workload of workloads) workload.start()
     if (this.#draw.warmUpMs > 0) await cluster.run(this.#draw.warmUpMs)
+    const { restores = 0 } = this.#draw
+    if (restores > 0) await restoreBackup(cluster, restores)
     cluster.note('trouble begins')
     cluster.onlySlow = this.#draw.calm
     this.injector.start()

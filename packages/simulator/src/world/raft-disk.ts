@@ -82,6 +82,17 @@ export class RaftDisk {
     this.#unsynced = []
   }
 
+  /** The result puts the present state back. */
+  backUp(): () => void {
+    const [content, mark, unreadable] = [this.#content, this.#mark, this.#unreadable]
+    return () => {
+      this.#forget()
+      this.#content = this.#durable = content
+      this.#mark = mark
+      this.#unreadable = unreadable
+    }
+  }
+
   wipe(): void {
     this.#forget()
     this.#mark = 0

@@ -93,6 +93,20 @@ export class SimDisk {
 
   /** An empty disk takes the place of the one that has the second log dir; no process runs. Done before time goes on. */
   async replaceSpare(): Promise<void> {
+    this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
+  }
+
+  /** Copies the disk while no process runs. The result puts the copy back, as often as it is called. */
+  async backUp(): Promise<() => void> {
+    const content = await this.#contentOf([mainDir, spareDir])
+    const restoreRaft = this.raft.backUp()
+    return () => {
+      this.fileSystem = memoryFileSystem({ content })
+      restoreRaft()
+    }
+  }
+
+  async #contentOf(dirs: readonly string[]): Promise<Map<string, Buffer | 'folder'>> {
     const { fileSystem } = this
     fileSystem.intercept(undefined)
     const content = new Map<string, Buffer | 'folder'>([['/', 'folder']])
@@ -102,8 +116,8 @@ export class SimDisk {
       content.set(path, found.folder ? 'folder' : await fileSystem.readFile(path))
       if (found.folder) for (const name of await fileSystem.list(path)) await keep(`${path}/${name}`)
     }
-    await keep(mainDir)
-    this.fileSystem = memoryFileSystem({ content })
+    for (const dir of dirs) await keep(dir)
+    return content
   }
 
   /** For the metadata log, which has no file operations of its own here. */

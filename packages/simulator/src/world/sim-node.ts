@@ -54,6 +54,8 @@ export class SimNode implements ObservedNode {
   lostDir = false
   /** What the supervisor may do: not while the machine is without power. */
   supervised = true
+  /** Changes the lines of its server.properties at each start. */
+  editConfig = (lines: string[]): string[] => lines
   /** The least and the most that its wall clock has been ahead, in the whole milliseconds in which it is read. */
   readonly clockRange: { leastMs: number; mostMs: number }
 
@@ -116,7 +118,10 @@ export class SimNode implements ObservedNode {
     this.#process = process
     this.storage.forgetTrouble()
     note(`boot ${this.id}`)
-    const config = readNodeConfig(`node${this.id}.properties`, properties(this.id))
+    const config = readNodeConfig(
+      `node${this.id}.properties`,
+      this.editConfig(properties(this.id).split('\n')).join('\n')
+    )
     const onFailure = (error: Error): void => this.#exits(process, error)
     runNode({ config, platform: this.#world(process), onFailure }).then(
       (running) => this.#started(process, running),

@@ -6,10 +6,24 @@ import type { BucketChange, Checker, ObservedNode } from '../types.ts'
 /** Tells all checkers what happens, and keeps the first failure. */
 export class Watch {
   #checkers: readonly Checker[] = []
+  #paused: readonly Checker[] = []
+  /** The keys of objects that were written during a pause. */
+  #unseenKeys: ReadonlySet<string> = new Set()
   failure: Error | undefined
 
   watch(checkers: readonly Checker[]): void {
     this.#checkers = checkers
+  }
+
+  /** The checkers see nothing until `resume`. */
+  pause(): void {
+    this.#paused = this.#checkers
+    this.#checkers = []
+  }
+
+  resume(unseenKeys: ReadonlySet<string>): void {
+    this.#checkers = this.#paused
+    this.#unseenKeys = unseenKeys
   }
 
   fail(error: unknown): void {
@@ -34,6 +48,7 @@ export class Watch {
   }
 
   bucketChanged(change: BucketChange): void {
+    if (this.#unseenKeys.has(change.key)) return
     this.#tell((checker) => checker.bucketChanged?.(change))
   }
 

@@ -1,4 +1,4 @@
-import { type LeaderEpoch, Offset } from '@gregor/base'
+import { groupBy, type LeaderEpoch, Offset } from '@gregor/base'
 import type { LogPrefix } from '@gregor/log'
 import type { ConfigTexts, TopicManifest } from '@gregor/metadata'
 import type { History, Link } from './chain.ts'
@@ -6,9 +6,25 @@ import type { TierObject } from './object-keys.ts'
 
 const DAY_MS = 86_400_000
 
-/** The last object of the last leader. After an unclean election an earlier one may have uploaded higher offsets, which do not count. */
-export const newestOf = (objects: readonly TierObject[]): TierObject =>
+const lastOf = (objects: readonly TierObject[]): TierObject =>
   objects.reduce((best, one) => ((one.lastEpoch - best.lastEpoch || one.endOffset - best.endOffset) > 0 ? one : best))
+
+/**
+ * The last object of the last leader. After an unclean election an earlier one may have uploaded higher offsets, which do not count.
+ * Objects of unknown lineage may be of a discarded history, so they count after an own object only if they continue it exactly.
+ */
+export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
+  if (own.length === 0) return lastOf(unknown)
+  const byBase = groupBy(unknown, ({ baseOffset }) => baseOffset)
+  for (let newest = lastOf(own); ;) {
+    const { endOffset, lastEpoch, maxTimestampMs } = newest
+    const next = byBase
+      .get(endOffset)
+      ?.filter((one) => one.lastEpoch >= lastEpoch && one.maxTimestampMs >= maxTimestampMs)
+    if (next === undefined || next.length === 0) return newest
+    newest = lastOf(next)
+  }
+}
 
 /** The history of a log that ends with an object. It knows only the epochs that have records. */
 export function historyOf({ epochs, endOffset }: Pick<LogPrefix, 'epochs' | 'endOffset'>): History {

@@ -98,6 +98,14 @@ export class ChunkCache {
     return bytes
   }
 
+  /** Drops the chunks that have these bytes, so that the next read fetches them from the bucket. */
+  evict(object: TierObject, position: number, length: number): void {
+    for (const number of chunksOf(object, position, length)) {
+      const chunk = this.#chunks.get(nameOf(object, number))
+      if (chunk !== undefined) this.#drop(nameOf(object, number), chunk)
+    }
+  }
+
   close(): void {
     void this.#open.close()
     this.#spares.close()

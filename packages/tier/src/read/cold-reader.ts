@@ -4,8 +4,9 @@ import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '../bucket.ts'
 import type { Catalog } from '../catalog.ts'
 import type { Link } from '../core/chain.ts'
-import type { Footer } from '../core/footer.ts'
+import { DamagedObjectError, type Footer } from '../core/footer.ts'
 import type { TierServices } from '../services.ts'
+import { DamagedRecordsError } from './check-batches.ts'
 import { CHUNK_BYTES } from './chunk-cache.ts'
 import { findMaxTimestamp, findTimestamp } from './find-time.ts'
 import { type OpenObject, positionAfter, positionBefore, readObject, SEEK_BYTES } from './object-reader.ts'
@@ -44,6 +45,8 @@ export class ColdReader implements ColdRecords {
   readonly #loadedMs = new Map<number, number>()
   #pause: Promise<void> | undefined
   #listedMs = -Infinity
+  /** The offset at which a read has found a damaged object. Reads of other offsets do not end that problem. */
+  #damagedOffset: number | undefined
 
   constructor(options: ColdReaderOptions) {
     this.#options = options
@@ -59,7 +62,7 @@ export class ColdReader implements ColdRecords {
     if (underWay !== undefined) return underWay
     if (this.#loading.size >= READERS_MAX) return this.#loading.values().next().value
     const loading = this.#load(from)
-      .catch((error: unknown) => this.#failed(asError(error)))
+      .catch((error: unknown) => this.#failed(asError(error), from))
       .finally(() => this.#loading.delete(from))
     this.#loading.set(from, loading)
     return loading
@@ -69,13 +72,14 @@ export class ColdReader implements ColdRecords {
     const { log, services, onProblem } = this.#options
     this.#loadedMs.delete(from)
     try {
-      const read = await this.#read(from, options)
+      const read = await this.#readIntact(from, options)
       services.meters.of(log.identity.topic).fetchBytes.inc(read.records.length)
-      onProblem(undefined)
+      if (from <= (this.#damagedOffset ?? -1) && read.nextOffset > this.#damagedOffset!) this.#damagedOffset = undefined
+      if (!this.#hasDamage) onProblem(undefined)
       return read
     } catch (error) {
       if (from < log.logStartOffset) throw new OffsetOutOfRangeError(log.identity.topic, from, log)
-      void this.#failed(asError(error))
+      void this.#failed(asError(error), from)
       // The consumer asks again, and then waits for `prepare`.
       if (error instanceof BucketError) return { records: Buffer.alloc(0), nextOffset: from }
       throw error
@@ -121,8 +125,21 @@ export class ColdReader implements ColdRecords {
     this.#listedMs = this.#options.services.ports.clock.monotonicMs()
   }
 
-  #failed(error: Error): Promise<void> {
+  get #hasDamage(): boolean {
+    return (this.#damagedOffset ?? -1) >= this.#options.log.logStartOffset
+  }
+
+  /** Ends the problem of a damaged object that is below the log start by now. */
+  forgetDeletedDamage(): void {
+    if (this.#damagedOffset === undefined || this.#hasDamage) return
+    this.#damagedOffset = undefined
+    this.#options.onProblem(undefined)
+  }
+
+  #failed(error: Error, from: number): Promise<void> {
     const { services, log, onProblem } = this.#options
+    if (error instanceof DamagedObjectError) this.#damagedOffset = from
+    else this.#damagedOffset = undefined
     services.meters.of(log.identity.topic).fetchErrors.inc()
     onProblem(error)
     this.#pause ??= this.#rest(error instanceof BucketError && error.fault === 'missing')
@@ -134,6 +151,20 @@ export class ColdReader implements ColdRecords {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
+  }
+
+  /** The damage may be in the cache, or the object may have been repaired since. So the bucket gets a second attempt. */
+  async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
+    const { catalog, services } = this.#options
+    try {
+      return await this.#read(from, options)
+    } catch (error) {
+      const [link] = error instanceof DamagedRecordsError ? catalog.linksFrom(error.offset, 1) : []
+      if (link === undefined) throw error
+      const { position, length } = readyRange(link, await services.footers.load(link.object), from)
+      services.chunks.evict(link.object, position, length)
+      return this.#read(from, options)
+    }
   }
 
   async #read(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {

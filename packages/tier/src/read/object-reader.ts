@@ -1,9 +1,10 @@
 import { Offset } from '@gregor/base'
 import type { LogRead } from '@gregor/log'
 import { BATCH_HEADER_BYTES, baseOffsetOf, batchBytesOf, hasWholeBatch, lastOffsetOf } from '@gregor/protocol'
-import { DamagedObjectError, type Footer } from '../core/footer.ts'
+import type { Footer, IndexEntry } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 import { INDEX_INTERVAL_BYTES } from '../core/segment-survey.ts'
+import { DamagedRecordsError, isIntact } from './check-batches.ts'
 
 /** An object whose footer is at hand. */
 export interface OpenObject {
@@ -26,8 +27,10 @@ export interface ObjectRead {
 export const SEEK_BYTES = INDEX_INTERVAL_BYTES + BATCH_HEADER_BYTES
 
 /** A position at or before the batch with an offset. */
-export const positionBefore = (footer: Footer, offset: number): number =>
-  footer.index[entryAfter(footer, offset) - 1]?.position ?? 0
+export const positionBefore = (footer: Footer, offset: number): number => entryBefore(footer, offset)?.position ?? 0
+
+const entryBefore = (footer: Footer, offset: number): IndexEntry | undefined =>
+  footer.index[Math.max(0, entryAfter(footer, offset) - 1)]
 
 /** A position at or after the end of the batch with an offset; undefined = the end of the object. */
 export const positionAfter = (footer: Footer, offset: number): number | undefined =>
@@ -43,34 +46,79 @@ function entryAfter({ index }: Footer, offset: number): number {
   return low
 }
 
-/** Whole batches from the one that holds an offset, or else follows it. `nextOffset` is `upTo` when the object has no more. */
+/**
+ * Whole and intact batches from the one that holds an offset, or else follows it. `nextOffset` is `upTo` when the object has no more.
+ * The result ends before a damaged batch, and a read of that one throws a DamagedRecordsError.
+ */
 export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<LogRead> {
   const { fromOffset, upTo, maxBytes } = wanted
+  const { object } = open
+  const damage = (): Error => new DamagedRecordsError(object, fromOffset)
   let position = positionBefore(open.footer, fromOffset)
   let bytes = await open.read(position, SEEK_BYTES + maxBytes)
   let at = 0
+  let expected = entryBefore(open.footer, fromOffset)?.baseOffset
   // In a gap that compaction has left, the batch may be the first of the next entry.
-  for (; position + at < open.object.recordBytes; at += batchBytesOf(bytes, at)) {
+  for (; position + at < object.recordBytes; at += batchBytesOf(bytes, at)) {
     if (at + BATCH_HEADER_BYTES > bytes.length)
       [position, bytes, at] = [position + at, await open.read(position + at, SEEK_BYTES + maxBytes), 0]
-    if (bytes.length - at < BATCH_HEADER_BYTES || batchBytesOf(bytes, at) < BATCH_HEADER_BYTES)
-      throw damagedAt(open, position + at)
+    if (bytes.length - at < BATCH_HEADER_BYTES || batchBytesOf(bytes, at) < BATCH_HEADER_BYTES) throw damage()
     if (lastOffsetOf(bytes, at) >= fromOffset) break
+    expected = lastOffsetOf(bytes, at) + 1
   }
-  if (position + at >= open.object.recordBytes || baseOffsetOf(bytes, at) >= upTo) return nothing(upTo)
+  const start = position + at
+  const isAtEnd = start >= object.recordBytes
+  const isInSequence = !isAtEnd && baseOffsetOf(bytes, at) === expected
+  if (!isInSequence && !(await isGap(open, fromOffset, start))) throw damage()
+  if (isAtEnd || baseOffsetOf(bytes, at) >= upTo) return nothing(upTo)
   const firstBytes = batchBytesOf(bytes, at)
+  if (start + firstBytes > object.recordBytes) throw damage()
   if (firstBytes > maxBytes && !wanted.minOneBatch) return nothing(fromOffset)
   if (firstBytes > Math.max(maxBytes, wanted.batchBytesMax ?? Infinity))
     return { ...nothing(fromOffset), neededBytes: firstBytes }
-  const records = hasWholeBatch(bytes, at) ? bytes.subarray(at) : await open.read(position + at, firstBytes)
-  if (!hasWholeBatch(records, 0)) throw damagedAt(open, position + at)
-  return wholeBatches(records, Math.max(maxBytes, firstBytes), upTo)
+  const records = hasWholeBatch(bytes, at) ? bytes.subarray(at) : await open.read(start, firstBytes)
+  if (!isIntact(records, 0, object)) throw damage()
+  return wholeBatches(records, object, { maxBytes: Math.max(maxBytes, firstBytes), upTo })
 }
 
-function wholeBatches(bytes: Buffer, maxBytes: number, upTo: number): LogRead {
-  let end = 0
-  let nextOffset = 0
-  while (hasWholeBatch(bytes, end) && end + batchBytesOf(bytes, end) <= maxBytes && baseOffsetOf(bytes, end) < upTo) {
+/**
+ * Whether compaction has left a gap before a position. The checksum does not cover a batch's offset and length, so damage can look
+ * like one. In a real gap all batches from the entry of the index to the one after the gap are intact and in order.
+ */
+async function isGap({ object, footer, read }: OpenObject, offset: number, position: number): Promise<boolean> {
+  const entry = entryBefore(footer, offset)
+  let nextOffset = entry?.baseOffset ?? 0
+  for (let at = entry?.position ?? 0; at < object.recordBytes;) {
+    const header = await read(at, BATCH_HEADER_BYTES)
+    if (header.length < BATCH_HEADER_BYTES || baseOffsetOf(header, 0) < nextOffset) return false
+    if (at === entry?.position && baseOffsetOf(header, 0) !== entry.baseOffset) return false
+    if (at > position) return true
+    const sizeBytes = batchBytesOf(header, 0)
+    if (sizeBytes < BATCH_HEADER_BYTES || at + sizeBytes > object.recordBytes) return false
+    if (!isIntact(await read(at, sizeBytes), 0, object)) return false
+    nextOffset = lastOffsetOf(header, 0) + 1
+    at += sizeBytes
+  }
+  return true
+}
+
+/** The first batch is checked already. A batch after a gap is taken only if the next one shows that its offsets are in order. */
+function wholeBatches(
+  bytes: Buffer,
+  object: TierObject,
+  { maxBytes, upTo }: Pick<ObjectRead, 'maxBytes' | 'upTo'>
+): LogRead {
+  let end = batchBytesOf(bytes, 0)
+  let nextOffset = lastOffsetOf(bytes, 0) + 1
+  while (hasWholeBatch(bytes, end) && end + batchBytesOf(bytes, end) <= maxBytes && isIntact(bytes, end, object)) {
+    const baseOffset = baseOffsetOf(bytes, end)
+    const after = end + batchBytesOf(bytes, end)
+    if (baseOffset < nextOffset || baseOffset >= upTo) break
+    if (
+      baseOffset > nextOffset &&
+      !(hasWholeBatch(bytes, after) && baseOffsetOf(bytes, after) > lastOffsetOf(bytes, end))
+    )
+      break
     nextOffset = lastOffsetOf(bytes, end) + 1
     end += batchBytesOf(bytes, end)
   }
@@ -78,6 +126,3 @@ function wholeBatches(bytes: Buffer, maxBytes: number, upTo: number): LogRead {
 }
 
 const nothing = (nextOffset: number): LogRead => ({ records: Buffer.alloc(0), nextOffset: Offset(nextOffset) })
-
-const damagedAt = ({ object }: OpenObject, position: number): Error =>
-  new DamagedObjectError(`the object ${object.key} has no record batch at position ${position}`)

@@ -1,4 +1,4 @@
-import { BucketError, type BucketFault } from '../bucket.ts'
+import { BucketError, type BucketFault, ConditionRefusedError } from '../bucket.ts'
 import type { S3Address } from './address.ts'
 import { textOf } from './xml.ts'
 
@@ -22,6 +22,8 @@ export class CredentialsError extends BucketError {
 export interface Refusal {
   readonly action: S3Action
   readonly key: string
+  /** Of the request. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
   readonly status: number
   readonly body: string
   /** The header x-amz-bucket-region. */
@@ -65,6 +67,14 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   if (badCredentials.test(code)) {
     const remedy = 'Check gregor.tier.access.key.id and its secret, or the role that gregor.tier.credentials names'
     return new CredentialsError(`${bucket} does not take the credentials ${said}. ${remedy}`)
+  }
+  if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status)) {
+    return new ConditionRefusedError(`${bucket} refuses a conditional write ${said}`)
+  }
+  if (/kms/i.test(saidIn(status, body))) {
+    const remedy =
+      'Allow kms:GenerateDataKey and kms:Decrypt on its key for the credentials of the brokers, and check that the key is enabled'
+    return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${said}. ${remedy}`)
   }
   if (status === 401 || status === 403) {
     const remedy =

@@ -1,14 +1,25 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
-import { inheritedRetention, type KeptTopic, type TopicManifest } from '@gregor/metadata'
+import {
+  inheritedRetention,
+  type KeptTopic,
+  type TopicHistory,
+  type TopicManifest,
+  withOwnTerms
+} from '@gregor/metadata'
 import type { Bucket } from '../bucket.ts'
 import { configsToRestore } from '../core/recovery.ts'
+import { transactionRemarks } from '../core/transactions-at-end.ts'
+import { latestHistory } from './history-notes.ts'
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
 import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
 /** Leaders after the last upload had higher epochs. Clients remember these, and their late uploads must not pass for new records. */
 const EPOCH_MARGIN = 1000
+
+/** For a topic without a note of its history, all objects count. */
+const anyHistory: TopicHistory = { terms: {}, uncheckedBelowEpoch: Infinity }
 
 export interface Candidate {
   readonly topicId: TopicId
@@ -23,7 +34,12 @@ export async function bringBack(
   { topicId, manifest, kept }: Candidate,
   { bucket, dryRun, acceptLoss }: RecoveryOptions & { readonly bucket: Bucket }
 ): Promise<RecoveredTopic> {
-  const surveys = await surveyTopic(bucket, topicId, manifest.partitions)
+  const inherited = kept?.inherited ?? (await latestHistory(bucket, topicId))
+  const history = kept?.inherited === undefined ? inherited : withOwnTerms(ports.controller.image, kept.inherited)
+  const surveys = await surveyTopic(bucket, topicId, {
+    partitions: manifest.partitions,
+    history: history ?? anyHistory
+  })
   const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
@@ -43,14 +59,15 @@ export async function bringBack(
           kept?.epoch ?? 0,
           highest(({ lastEpoch }) => lastEpoch)
         ) + EPOCH_MARGIN,
-      partitions: surveys.map(({ startOffset, endOffset, epochs }) => ({ startOffset, endOffset, epochs }))
+      partitions: surveys.map(({ startOffset, endOffset, epochs }) => ({ startOffset, endOffset, epochs })),
+      history: inherited
     },
     nextProducerId: highest(({ nextProducerId }) => nextProducerId),
     deletedMs: kept?.deletedMs,
     validateOnly: dryRun
   })
   if (refusal !== undefined) return { ...found, outcome: 'failed', remarks: [`${refusal}.`] }
-  return { ...found, outcome: 'restored', remarks: [...gaps, ...changes] }
+  return { ...found, outcome: 'restored', remarks: [...gaps, ...transactionRemarks(surveys), ...changes] }
 }
 
 /** Adapts a topic to the cluster as it is now. */

@@ -1,5 +1,5 @@
 import { TopicId } from '@gregor/base'
-import type { TopicManifest } from '@gregor/metadata'
+import type { TopicHistory, TopicManifest } from '@gregor/metadata'
 import { bodyOf, type Bucket, getIfThere, listAll } from '../bucket.ts'
 import { DamagedObjectError } from '../core/footer.ts'
 import { topicNotesPrefix } from '../core/object-keys.ts'
@@ -21,7 +21,7 @@ export interface SignOfLife {
 export const signKey = 'alive.json'
 export const noteKey = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}topic.json`
 
-export const writeJson = (bucket: Bucket, key: string, value: TopicNote | SignOfLife): Promise<void> =>
+export const writeJson = (bucket: Bucket, key: string, value: TopicNote | SignOfLife | TopicHistory): Promise<void> =>
   bucket.put(key, bodyOf(Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)))
 
 export async function notedTopics(bucket: Bucket): Promise<TopicId[]> {
@@ -50,7 +50,7 @@ export const readSign = (bucket: Bucket): Promise<SignOfLife | undefined> =>
     ({ writtenMs, everyMs, otherTopics }) => isCount(writtenMs) && isCount(everyMs) && Array.isArray(otherTopics?.names)
   )
 
-async function readJson<Value>(
+export async function readJson<Value>(
   bucket: Bucket,
   key: string,
   isSound: (value: Partial<Value>) => boolean

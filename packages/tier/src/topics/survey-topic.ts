@@ -1,10 +1,12 @@
 import { Gate, groupBy, Offset, type TopicId } from '@gregor/base'
 import { decodeProducerSnapshot } from '@gregor/log'
-import type { PartitionOrigin } from '@gregor/metadata'
+import type { PartitionOrigin, TopicHistory } from '@gregor/metadata'
 import { type Bucket, getIfThere, listAll } from '../bucket.ts'
-import { agreesUpTo, chainOf, type Link } from '../core/chain.ts'
+import { agreesUpTo, type Link } from '../core/chain.ts'
+import { type Lineage, lineageOf, type Shared, trustedChain } from '../core/lineage.ts'
 import { parseObject, startKey, type TierObject, topicPrefix } from '../core/object-keys.ts'
 import { type Gap, gapsOf, historyOf, newestOf } from '../core/recovery.ts'
+import { type TransactionsAtEnd, transactionsAtEnd } from '../core/transactions-at-end.ts'
 import { Footers } from '../read/footers.ts'
 
 const PARTITIONS_AT_ONCE = 8
@@ -17,49 +19,73 @@ export interface PartitionSurvey extends PartitionOrigin {
   /** The highest of all its objects. */
   readonly lastEpoch: number
   readonly nextProducerId: number
+  readonly transactions: TransactionsAtEnd
+}
+
+export interface SurveyOptions {
+  readonly bucket: Pick<Bucket, 'get'>
+  readonly footers: Footers
+  readonly history: TopicHistory
+  /** Whether the survey includes the records before gaps. */
+  readonly keepsGaps: boolean
 }
 
 /** By partition. There may be more than `partitions`, if the topic grew after that was noted. */
-export async function surveyTopic(bucket: Bucket, topicId: TopicId, partitions: number): Promise<PartitionSurvey[]> {
+export async function surveyTopic(
+  bucket: Bucket,
+  topicId: TopicId,
+  { partitions, history }: { readonly partitions: number; readonly history: TopicHistory }
+): Promise<PartitionSurvey[]> {
   const listed = await listAll(bucket, topicPrefix(topicId))
   const objects = groupBy(
-    listed.flatMap((one) => parseObject(one) ?? []),
+    listed.flatMap((one) => parseObject(one) ?? []).filter((object) => lineageOf(object, history) !== 'discarded'),
     ({ key }) => Number(key.split('/')[1])
   )
   const length = [...objects.keys()].reduce((most, partition) => (partition >= most ? partition + 1 : most), partitions)
-  const footers = new Footers(bucket)
+  const options = { bucket, footers: new Footers(bucket), history, keepsGaps: false }
   const gate = new Gate(PARTITIONS_AT_ONCE)
-  const survey = async (partition: number): Promise<PartitionSurvey> => {
-    const noted = Number((await getIfThere(bucket, startKey({ topicId, partition })))?.toString())
-    return surveyPartition(objects.get(partition) ?? [], Number.isSafeInteger(noted) ? noted : 0, footers)
-  }
-  return Promise.all(Array.from({ length }, (_, partition) => gate.run(() => survey(partition))))
+  return Promise.all(
+    Array.from({ length }, (_, partition) =>
+      gate.run(() => surveyPartition({ topicId, partition }, objects.get(partition) ?? [], options))
+    )
+  )
 }
 
-async function surveyPartition(
+export async function surveyPartition(
+  place: { readonly topicId: TopicId; readonly partition: number },
   objects: readonly TierObject[],
-  notedStart: number,
-  footers: Footers
+  { bucket, footers, history, keepsGaps }: SurveyOptions
 ): Promise<PartitionSurvey> {
-  const empty = { startOffset: notedStart, endOffset: notedStart, epochs: [], chain: [], gaps: [] }
-  if (objects.length === 0) return { ...empty, lastEpoch: 0, nextProducerId: 0 }
-  const newest = newestOf(objects)
-  const { epochs, producerSnapshot } = await footers.load(newest)
+  const noted = Number((await getIfThere(bucket, startKey(place)))?.toString())
+  const notedStart = Number.isSafeInteger(noted) ? noted : 0
+  const empty = {
+    startOffset: notedStart,
+    endOffset: notedStart,
+    epochs: [],
+    chain: [],
+    gaps: [],
+    transactions: { areUsed: false, cutFrom: [] }
+  }
+  const withLineage = (lineage: Lineage): TierObject[] => objects.filter((one) => lineageOf(one, history) === lineage)
+  const [own, unknown] = [withLineage('own'), withLineage('unknown')]
+  if (own.length + unknown.length === 0) return { ...empty, lastEpoch: 0, nextProducerId: 0 }
+  const newest = newestOf(own, unknown)
+  const { epochs, producerSnapshot, aborted } = await footers.load(newest)
   const producers = decodeProducerSnapshot(producerSnapshot) ?? []
   const highest = {
-    lastEpoch: newest.lastEpoch,
+    lastEpoch: objects.reduce((most, { lastEpoch }) => Math.max(most, lastEpoch), 0),
     nextProducerId: producers.reduce((next, { producerId }) => Math.max(next, producerId + 1), 0)
   }
-  const history = historyOf({ epochs, endOffset: Offset(newest.endOffset) })
-  const shared: Omit<Link, 'fromOffset'>[] = []
-  for (const object of objects.filter(({ endOffset }) => endOffset > notedStart)) {
-    const endOffset = agreesUpTo(object, history) ?? agreesUpTo(object, history, (await footers.load(object)).epochs)!
-    shared.push({ object, endOffset })
+  const log = historyOf({ epochs, endOffset: Offset(newest.endOffset) })
+  const shared: Shared[] = []
+  for (const object of [...own, ...unknown].filter(({ endOffset }) => endOffset > notedStart)) {
+    const endOffset = agreesUpTo(object, log) ?? agreesUpTo(object, log, (await footers.load(object)).epochs)!
+    shared.push({ object, endOffset, lineage: lineageOf(object, history) })
   }
-  const all = chainOf(shared, notedStart)
+  const all = trustedChain(shared, notedStart)
   if (all.length === 0) return { ...empty, ...highest }
   const gaps = gapsOf(all)
-  const startOffset = gaps.at(-1)?.endOffset ?? all[0]!.fromOffset
+  const startOffset = (keepsGaps ? undefined : gaps.at(-1)?.endOffset) ?? all[0]!.fromOffset
   const first = Math.max(
     0,
     epochs.findLastIndex((one) => one.startOffset <= startOffset)
@@ -70,6 +96,7 @@ async function surveyPartition(
     endOffset: all.at(-1)!.endOffset,
     epochs: epochs.slice(first).map((one) => [one.epoch, one.startOffset]),
     chain: all.filter(({ fromOffset }) => fromOffset >= startOffset),
-    gaps
+    gaps,
+    transactions: transactionsAtEnd(producers, aborted)
   }
 }

@@ -3,7 +3,7 @@ import type { LocalSegment, PartitionLog, SegmentContent } from '@gregor/log'
 import { crc32c } from '@gregor/protocol'
 import { BucketError } from '../bucket.ts'
 import { encodeFooter } from '../core/footer.ts'
-import { objectKey, type TierObject } from '../core/object-keys.ts'
+import { objectKey, type Stamp, type TierObject } from '../core/object-keys.ts'
 import { DamagedBatchError, SegmentSurvey } from '../core/segment-survey.ts'
 import type { TierPorts } from '../ports.ts'
 import type { RateLimit } from '../rate-limit.ts'
@@ -13,6 +13,7 @@ export interface Upload {
   readonly segment: LocalSegment
   /** The tier has the records below it. */
   readonly fromOffset: number
+  readonly stamp: Stamp | undefined
   readonly rate: RateLimit
   readonly signal: AbortSignal
 }
@@ -43,7 +44,8 @@ export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<T
     endOffset,
     lastEpoch: log.epochForOffset(Offset(endOffset - 1)),
     maxTimestampMs: survey.maxTimestampMs >= 0 ? survey.maxTimestampMs : segment.createdMs,
-    recordBytes: content.sizeBytes - startPosition
+    recordBytes: content.sizeBytes - startPosition,
+    stamp: upload.stamp
   }
   const key = objectKey(log.identity, facts, Buffer.from(ports.random.bytes(8)).toString('hex'))
   const sizeBytes = facts.recordBytes + footer.length

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, test } from '@jest/globals'
 import { CertificateAuthority } from '../../../../test/support/certificates.ts'
-import { bodyOf, listAll, type ObjectBody } from '../../src/bucket.ts'
+import { bodyOf, ConditionRefusedError, listAll, type ObjectBody } from '../../src/bucket.ts'
 import { addressOf, urlOf } from '../../src/s3/address.ts'
 import { connectionError } from '../../src/s3/refusals.ts'
 import { type Answer, answer, bucketAt, mockServer, refusal, settingsWith } from '../support/mock-server.ts'
@@ -51,6 +51,17 @@ describe('addresses', () => {
 })
 
 describe('put', () => {
+  test.each([501, 400])('it reports status %i as a refused condition only if it has sent one', async (status) => {
+    const bucket = bucketAt(await mockServer(refusal(status, 'NotImplemented')))
+    await expect(bucket.put('k', digits, { ifAbsent: true })).rejects.toBeInstanceOf(ConditionRefusedError)
+    await expect(bucket.put('k', digits)).rejects.not.toBeInstanceOf(ConditionRefusedError)
+  })
+
+  test('it names the permissions of KMS when the store cannot use its key', async () => {
+    const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
+    await expect(bucket.put('k', digits)).rejects.toThrow('Allow kms:GenerateDataKey and kms:Decrypt')
+  })
+
   test('it sends length, checksum and condition, and signs the last two', async () => {
     const store = await mockServer(ok)
     await bucketAt(store).put('a/b', digits, { ifAbsent: true })

@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { type FileSystem, Offset } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
 import { type LogConfig, type LogRead, memoryFileSystem, type PartitionLog } from '@gregor/log'
+import { MetadataStore, termRecords } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ColdRecords } from '@gregor/replication'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
@@ -10,7 +11,7 @@ import { RecordingLogger } from '../../../broker/test/support/recording-logger.t
 import { append, flushed, openLogs, orders, smallLog } from '../../../log/test/support/logs.ts'
 import { recordingMetrics } from '../../../replication/test/support/recording-metrics.ts'
 import { parseObject } from '../../src/core/object-keys.ts'
-import { RemoteLogManager, type TierReport, type TierSettings } from '../../src/index.ts'
+import { type Bucket, RemoteLogManager, type TierReport, type TierSettings } from '../../src/index.ts'
 import { type BucketCall, MemoryBucket } from '../../src/memory-bucket.ts'
 
 export interface LeaderOptions {
@@ -19,6 +20,18 @@ export interface LeaderOptions {
   /** Of another leader of the same partition. */
   readonly after?: TieredLeader
   readonly cacheDisk?: FileSystem
+}
+
+/** Notes of the history go to a bucket of their own, so that tests can count and fail the calls for segments. */
+function withNotesApart(bucket: Bucket): Bucket {
+  const notes = new MemoryBucket()
+  const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
+  return {
+    put: (key, body, options) => of(key).put(key, body, options),
+    get: (key, range) => of(key).get(key, range),
+    list: (prefix, after) => of(prefix).list(prefix, after),
+    delete: (key) => of(key).delete(key)
+  }
 }
 
 /** A real log with a tier in memory. By default each batch of `write` is a segment, and only the active one stays local. */
@@ -48,8 +61,11 @@ export class TieredLeader {
       await this.before(call)
       return perform()
     }
+    const image = new MetadataStore()
+    image.replay(1, termRecords(image, '0123456789abcdef', 1))
     const ports = {
-      bucket: this.bucket,
+      bucket: withNotesApart(this.bucket),
+      image,
       clock: time,
       scheduler: time,
       logger: this.logger,
@@ -152,8 +168,9 @@ export class TieredLeader {
     return Buffer.concat(parts)
   }
 
+  /** The read of the start note, which precedes a leader's first upload, does not count. */
   count(kind: BucketCall['kind']): number {
-    return this.calls.filter((call) => call.kind === kind).length
+    return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
   }
 
   metric(name: string): number | undefined {

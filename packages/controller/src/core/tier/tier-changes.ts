@@ -1,7 +1,9 @@
 import { type BrokerId, err, LeaderEpoch, ok, PartitionEpoch, type TopicId, unreachable } from '@gregor/base'
 import { brokerValues, checkTopicConfigs } from '@gregor/config'
 import {
+  currentTermOf,
   gregorVersion,
+  inheritedHistoryOf,
   isTieredTopic,
   type KeptTopic,
   leftoverOf,
@@ -10,6 +12,7 @@ import {
   type MetadataRecord,
   originOf,
   originRecord,
+  termRecords,
   type TopicImage
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -31,7 +34,14 @@ export function beforeRemoval({ image, config }: ControllerState, topic: TopicIm
   if (!isTieredTopic(image, topic.name)) return forgotten
   const epoch = topic.partitions.reduce((most, one) => Math.max(most, one.leaderEpoch, one.partitionEpoch), 0)
   const manifest = manifestOf(image, topic, defaultSources(image, config))
-  return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest })]
+  const inherited = inheritedHistoryOf(image, topic.id)
+  return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
+}
+
+/** The first records of an active controller in a cluster with a bucket. `TopicHistory` explains why. */
+export function beginTerm({ image, config }: ControllerState, { random, index }: OperationContext): MetadataRecord[] {
+  if (!config.values['remote.log.storage.system.enable'] && currentTermOf(image) === undefined) return []
+  return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
 /** Emptying and restoring exclude each other here. The response is undefined when the change is made, or was made before. */

@@ -11,6 +11,7 @@ import {
   gregorVersion,
   isInternalTopic,
   isTieredTopic,
+  lacksBucket,
   leftoverOf,
   leftoverRecord,
   leftovers,
@@ -72,10 +73,21 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
   if (!state.config.values['remote.log.storage.system.enable']) {
     return 'Tiered Storage functionality is disabled in the broker, so a topic cannot have remote.storage.enable=true. Set remote.log.storage.system.enable=true, gregor.tier.bucket and gregor.tier.endpoint on all nodes first'
   }
+  const node = isTieredTopic(state.image, name) ? undefined : nodeWithoutBucket(state)
+  if (node !== undefined) {
+    return `Node ${node} has no bucket, so a topic cannot have remote.storage.enable=true. Set remote.log.storage.system.enable=true and the gregor.tier.* lines on all nodes first`
+  }
   if (isInternalTopic(name)) return `The internal topic ${name} cannot have remote.storage.enable=true`
   return nodesOf(state)
     .map((id) => tieredConfigProblem(resolveTopicConfig(configs, brokerConfigSources(state.image, id, state.config))))
     .find((problem) => problem !== undefined)
+}
+
+/** Brokers that are down do not count: without a bucket they cannot start again. */
+function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId | undefined {
+  const broker = [...image.brokers.values()].find(({ fenced, features }) => !fenced && lacksBucket(features))
+  const controllers = [...image.quorumMembers.keys()].filter((id) => !image.brokers.has(id))
+  return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
 /** A broker, or with '' all of them, is to have these configs. Tiered topics may take their defaults from there. */

@@ -1,0 +1,53 @@
+import type { TopicId } from '@gregor/base'
+import type { ConfigRecord } from '../records.ts'
+import type { MetadataImage } from '../types.ts'
+import { originOf } from './origins.ts'
+
+/**
+ * Which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and leader epochs, so these
+ * cannot identify an object. Each term of an active controller therefore has a random id, which is part of the keys of objects.
+ */
+export interface TopicHistory {
+  /** By id: the metadata index at which the term ended; null = it has not ended. */
+  readonly terms: Readonly<Record<string, number | null>>
+  /** Objects with a lower leader epoch count whatever their term: they were restored without a record of their terms. */
+  readonly uncheckedBelowEpoch: number
+}
+
+type Image = Pick<MetadataImage, 'configOverrides'>
+
+/** Stored as configs of a resource type that Kafka does not have. The key is the id of a term, the value is its end. */
+const resourceType = 1_020
+const open = 'open'
+
+/** Undefined = no controller that has a bucket and records its terms has been active. */
+export function currentTermOf(image: Image): string | undefined {
+  for (const [id, end] of image.configOverrides(resourceType, '')) if (end === open) return id
+  return undefined
+}
+
+/** Ends the current term and begins another, at a metadata index. */
+export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
+  const record = (key: string, value: string): ConfigRecord => ({
+    type: 'config',
+    resourceType,
+    resourceName: '',
+    key,
+    value
+  })
+  const current = currentTermOf(image)
+  return [...(current === undefined ? [] : [record(current, String(index))]), record(id, open)]
+}
+
+/** The part of a topic's history that came from the bucket, when it was restored or undeleted. */
+export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory {
+  const origin = originOf(image, topicId)
+  return origin?.history ?? { terms: {}, uncheckedBelowEpoch: origin?.epoch ?? 0 }
+}
+
+/** An inherited history, followed by the terms of this cluster. */
+export function withOwnTerms(image: Image, inherited: TopicHistory): TopicHistory {
+  const terms = { ...inherited.terms }
+  for (const [id, end] of image.configOverrides(resourceType, '')) terms[id] = end === open ? null : Number(end)
+  return { ...inherited, terms }
+}

@@ -1,0 +1,111 @@
+import { isTiered, type LogManager, type PartitionLog } from '@gregor/log'
+import { originOf } from '@gregor/metadata'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { restartAt } from './restored-logs.ts'
+
+export interface EmptyLeadersPorts {
+  readonly context: ReplicationContext
+  readonly logs: Pick<LogManager, 'found' | 'foundUnwritten'>
+  /** The tier has responded, and the partition can take its role. */
+  readonly onResponse: (partition: Partition) => void
+}
+
+interface Lookup {
+  readonly leaderEpoch: number
+  readonly canceled: AbortController
+  /** Undefined while the tier has not responded. */
+  next: 'lead' | (() => Promise<void>) | undefined
+}
+
+/**
+ * An empty replica of a tiered partition may be elected after all other replicas were lost. Before it leads, it looks up what the
+ * bucket has and continues after that. Otherwise it would hide those records and reuse their offsets.
+ */
+export class EmptyLeaders {
+  readonly #ports: EmptyLeadersPorts
+  /** Replicas that are known to lack nothing, since they have stayed in the ISR. Their failover needs no lookup. */
+  readonly #complete = new WeakSet<Partition>()
+  readonly #lookups = new Map<Partition, Lookup>()
+  /** The folders that this process found at its start. A tiered log has written to its folder once it has led. */
+  #folders: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
+
+  constructor(ports: EmptyLeadersPorts) {
+    this.#ports = ports
+  }
+
+  /** To be called with each change of a partition's metadata. */
+  metadataChanged(partition: Partition): void {
+    const { self, image, tierRemainsOf } = this.#ports.context
+    if (tierRemainsOf === undefined) return
+    const { isr, leaderEpoch } = partition.metadata
+    if (this.#lookups.get(partition)?.leaderEpoch !== leaderEpoch) this.cancel(partition)
+    const firstEpoch = originOf(image, partition.topicId)?.epoch ?? 0
+    // An election from outside the ISR always results in an ISR of one.
+    if (!isr.includes(self.brokerId)) this.#complete.delete(partition)
+    else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
+  }
+
+  /** What a replica does next that is to lead: it leads, waits for `onResponse`, or has its log prepared. */
+  nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
+    const lookup = this.#lookups.get(partition)
+    if (lookup === undefined) {
+      if (this.#complete.has(partition) || !this.#isEmpty(partition, log)) return 'lead'
+      this.#lookUp(partition, log)
+      return 'wait'
+    }
+    const { next } = lookup
+    if (next === undefined) return 'wait'
+    this.#lookups.delete(partition)
+    this.#complete.add(partition)
+    return next
+  }
+
+  cancel(partition: Partition): void {
+    this.#lookups.get(partition)?.canceled.abort()
+    this.#lookups.delete(partition)
+  }
+
+  #isEmpty({ topicId, index }: Partition, log: PartitionLog): boolean {
+    const { image, tierRemainsOf } = this.#ports.context
+    if (tierRemainsOf === undefined || !isTiered(log.config)) return false
+    const origin = originOf(image, topicId)
+    return log.logEndOffset === log.logStartOffset || log.logEndOffset === origin?.partitions[index]?.endOffset
+  }
+
+  #lookUp(partition: Partition, log: PartitionLog): void {
+    const { context, onResponse } = this.#ports
+    const { leaderEpoch } = partition.metadata
+    const lookup: Lookup = { leaderEpoch, canceled: new AbortController(), next: undefined }
+    this.#lookups.set(partition, lookup)
+    const options = { leaderEpoch, isRequired: !this.#looksIntact(partition, log), signal: lookup.canceled.signal }
+    void context.tierRemainsOf!(log, options).then((remains) => {
+      if (lookup.canceled.signal.aborted) return
+      const hasMore = remains !== undefined && remains.endOffset > log.logEndOffset
+      lookup.next = hasMore ? restartAt(log, remains) : 'lead'
+      if (hasMore) {
+        context.logger.warn(
+          { partition: partition.name, logStartOffset: remains.startOffset, logEndOffset: remains.endOffset },
+          'The new leader has no records, so its log continues at the end of the bucket. Records that were not uploaded are lost, which may leave transactions incomplete'
+        )
+      }
+      onResponse(partition)
+    })
+  }
+
+  /** Whether the partition is most likely just empty, so that an unreachable bucket should not keep producers from it. */
+  #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
+    const { context, logs } = this.#ports
+    if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true
+    this.#folders ??= {
+      written: new Set(logs.found.map(({ topic, partition }) => `${topic}-${partition}`)),
+      unwritten: new Set(logs.foundUnwritten)
+    }
+    const { written, unwritten } = this.#folders
+    // An unclean election leaves no eligible replicas.
+    const isCleanElection = (context.image.partition(topicId, index)?.elr.length ?? 0) > 0
+    if (!written.has(name)) return isCleanElection && unwritten.has(name)
+    const hasExpired = logEndOffset > (originOf(context.image, topicId)?.partitions[index]?.endOffset ?? 0)
+    return isCleanElection || hasExpired || metadata.replicas.length === 1
+  }
+}

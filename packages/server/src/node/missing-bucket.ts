@@ -1,0 +1,37 @@
+import { NO_BROKER, type Scheduler, type Timer } from '@gregor/base'
+import type { ControllerNode } from '@gregor/controller'
+import { isTieredTopic, type MetadataImage } from '@gregor/metadata'
+import type { NodeConfig } from '../config/node-config.ts'
+
+/** How long a node that is only a controller gets to catch up with the metadata. */
+const CATCH_UP_MS = 2000
+const POLL_MS = 250
+
+/** Why a node must not start with current metadata: it has no bucket, and topics keep records in one. */
+export function missingBucketError(image: MetadataImage, { values }: NodeConfig): Error | undefined {
+  if (values['remote.log.storage.system.enable']) return undefined
+  const topic = [...image.topics.values()].find(({ name }) => isTieredTopic(image, name))
+  if (topic === undefined) return undefined
+  return new Error(
+    `topic ${topic.name} keeps records in a bucket, and this node has none. Add remote.log.storage.system.enable=true and the gregor.tier.* lines of the other nodes to its config`
+  )
+}
+
+/** The same check for a node that is only a controller. It has no registration that shows when its metadata is current. */
+export function checkBucketOfController(
+  controller: Pick<ControllerNode, 'image' | 'leaderId'>,
+  options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }
+): Timer {
+  const { config, scheduler, onFailure } = options
+  let hadLeader = false
+  const check = (): void => {
+    if (hadLeader) {
+      const error = missingBucketError(controller.image, config)
+      return error && onFailure(error)
+    }
+    hadLeader = controller.leaderId !== NO_BROKER
+    timer = scheduler.after(hadLeader ? CATCH_UP_MS : POLL_MS, check)
+  }
+  let timer = scheduler.after(POLL_MS, check)
+  return { cancel: () => timer.cancel() }
+}

@@ -1,0 +1,86 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { isInternalTopic } from '@gregor/metadata'
+import { buildRecordBatch } from '@gregor/protocol'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { Violation } from '../types.ts'
+import { Client } from '../workloads/client/client.ts'
+import { SeededRandom } from '../world/random.ts'
+import type { SimCluster } from '../world/sim-cluster.ts'
+
+/** Calls to a working bucket may take effect this long after their process has ended. */
+const lateCallsMs = 200
+const limitMs = 60_000
+
+/** How often a seed restores its cluster from one backup. Drawn apart, so that other runs are what they would be without this. */
+export function drawRestores(seed: number, hasBucket: boolean): number {
+  const random = new SeededRandom(seed ^ 0xbac0)
+  return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
+}
+
+/**
+ * Backs up all nodes, lets the cluster write a history that is then discarded, and restores the backup. Workloads and checkers see
+ * none of that history: to them it is an outage of the whole cluster, and any record of it that they meet later is a violation.
+ * The objects that it has uploaded stay in the bucket, and those that it has deleted are put back.
+ */
+export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
+  const { nodes, network, bucket, watch } = cluster
+  const random = new SeededRandom(cluster.seed ^ 0xbac1)
+  const routes = cluster.hosts.slice(nodes.length).flatMap((client) => nodes.map(({ id }) => [client, id] as const))
+  cluster.note('backup')
+  for (const [client, node] of routes) network.cut(client, node)
+  await stopAll(cluster, random)
+  const backups = await Promise.all(nodes.map(({ storage }) => storage.backUp()))
+  const objects = new Map(bucket.objects)
+  const writer = new Client(cluster.clientWorld('discarded'), { name: 'discarded', topics: [] })
+  watch.pause()
+  for (let left = restores; left > 0; left--) {
+    await bootAll(cluster)
+    for (let rounds = 5 + random.int(20); rounds > 0; rounds--) {
+      writeToAll(cluster, writer)
+      await cluster.run(100)
+    }
+    await stopAll(cluster, random)
+    cluster.note('restore')
+    for (const restore of backups) restore()
+    for (const [key, bytes] of objects) if (!bucket.objects.has(key)) bucket.objects.set(key, bytes)
+  }
+  watch.resume(new Set([...bucket.objects.keys()].filter((key) => !objects.has(key))))
+  for (const [client, node] of routes) network.heal(client, node)
+  await bootAll(cluster)
+}
+
+async function stopAll(cluster: SimCluster, random: SeededRandom): Promise<void> {
+  const isClean = random.chance(0.5)
+  for (const node of cluster.nodes) {
+    if (isClean) node.stop()
+    else node.kill()
+  }
+  await until(cluster, () => cluster.nodes.every(({ up }) => !up), 'stop')
+  await cluster.run(lateCallsMs)
+}
+
+async function bootAll(cluster: SimCluster): Promise<void> {
+  for (const node of cluster.nodes) node.boot()
+  await until(cluster, () => cluster.allServe, 'start')
+}
+
+async function until(cluster: SimCluster, done: () => boolean, what: string): Promise<void> {
+  if (await cluster.run(limitMs, done)) return
+  throw cluster.watch.failure ?? new Violation('L1', `the cluster does not ${what} for its backup or restore`)
+}
+
+/** Sends one record to each partition, without waiting for the responses. */
+function writeToAll(cluster: SimCluster, writer: Client): void {
+  for (const { name, partitions } of cluster.active?.controller.image.topics.values() ?? []) {
+    for (const { partition: index, leader } of isInternalTopic(name) ? [] : partitions) {
+      if (leader < 0) continue
+      const value = Buffer.alloc(200, 'discarded ')
+      const records = buildRecordBatch({
+        records: [{ timestamp: Math.floor(cluster.clock.wallMs()), key: value, value }]
+      })
+      const topicData = [{ name, topicId: ZERO_TOPIC_ID, partitionData: [{ index, records }] }]
+      const message = { acks: -1, timeoutMs: 1000, topicData }
+      writer.request(leader, { api: ProduceApi, version: 12, message, timeoutMs: 2000 }, () => {})
+    }
+  }
+}

@@ -1,0 +1,33 @@
+// Nodes whose config lacks the lines of the bucket.
+import { ConfigResourceType } from '@gregor/config'
+import { expect, test } from '@jest/globals'
+import { bucketSettings } from '../../src/world/sim-bucket.ts'
+import type { Stage } from '../support/stage.ts'
+import { startTiered, tiered } from './tiered-stage.ts'
+
+/** Restarts a node that is not the active controller, and returns it. */
+function restartWithoutBucket({ cluster }: Stage) {
+  const node = cluster.nodes.find(({ running }) => running?.controller.isActive === false)!
+  node.kill()
+  node.editConfig = (lines) => lines.filter((line) => !(line.split('=')[0]! in bucketSettings))
+  node.boot()
+  return node
+}
+
+test('a broker without a bucket does not start in a cluster with a tiered topic', async () => {
+  const stage = await startTiered({}, 3)
+  await stage.createTopic('t', tiered, 3)
+  const node = restartWithoutBucket(stage)
+  await expect(stage.until(() => node.running?.readiness.ready === true)).rejects.toThrow(
+    'topic t keeps records in a bucket, and this node has none. Add remote.log.storage.system.enable=true'
+  )
+})
+
+test('a topic cannot be tiered while a broker runs without a bucket', async () => {
+  const stage = await startTiered({}, 3)
+  await stage.createTopic('plain', {}, 3)
+  const node = restartWithoutBucket(stage)
+  await stage.until(() => stage.cluster.atEase())
+  await expect(stage.createTopic('t', tiered, 3)).rejects.toThrow(`Node ${node.id} has no bucket`)
+  await expect(stage.configure('plain', tiered, ConfigResourceType.topic)).rejects.toThrow('has no bucket')
+})

@@ -1,0 +1,41 @@
+import type { TopicHistory } from '@gregor/metadata'
+import { chainOf, type Link } from './chain.ts'
+import type { TierObject } from './object-keys.ts'
+
+/**
+ * - own: a leader of this history has uploaded it
+ * - discarded: it was uploaded after the backup from which the cluster was restored
+ * - unknown: its key does not say, as with objects of earlier versions
+ */
+export type Lineage = 'own' | 'discarded' | 'unknown'
+
+export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistory): Lineage {
+  if (stamp === undefined) return 'unknown'
+  const endIndex = history.terms[stamp.term]
+  if (endIndex === undefined) return lastEpoch < history.uncheckedBelowEpoch ? 'unknown' : 'discarded'
+  return endIndex === null || stamp.index < endIndex ? 'own' : 'discarded'
+}
+
+/** An object, with the end of what it shares with a log. */
+export interface Shared extends Omit<Link, 'fromOffset'> {
+  readonly lineage: Lineage
+}
+
+/** As `chainOf`. Objects of unknown lineage are used only for offsets that no own object has. */
+export function trustedChain(objects: readonly Shared[], startOffset: number): Link[] {
+  const own = objects.filter(({ lineage }) => lineage === 'own')
+  const unknown = objects.filter(({ lineage }) => lineage === 'unknown')
+  const chain: Link[] = []
+  const fillUpTo = (end: number): void => {
+    const from = chain.at(-1)?.endOffset ?? startOffset
+    if (from >= end) return
+    const clipped = unknown.map(({ object, endOffset }) => ({ object, endOffset: Math.min(endOffset, end) }))
+    for (const link of chainOf(clipped, from)) chain.push(link)
+  }
+  for (const link of chainOf(own, startOffset)) {
+    fillUpTo(link.fromOffset)
+    chain.push(link)
+  }
+  fillUpTo(Infinity)
+  return chain
+}

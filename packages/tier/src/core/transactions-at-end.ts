@@ -1,0 +1,43 @@
+import type { AbortedTransaction, decodeProducerSnapshot } from '@gregor/log'
+
+/** What the end of a partition's objects means for its transactions. */
+export interface TransactionsAtEnd {
+  /** Whether a transactional producer has written to the partition recently. */
+  readonly areUsed: boolean
+  /** The first offsets of the committed transactions that end after the last object. */
+  readonly cutFrom: readonly number[]
+}
+
+/** An object is uploaded only when its transactions have ended. So one that is open at its end and not aborted was committed. */
+export function transactionsAtEnd(
+  producers: NonNullable<ReturnType<typeof decodeProducerSnapshot>>,
+  aborted: readonly AbortedTransaction[]
+): TransactionsAtEnd {
+  const open = producers.filter(({ transactionStartOffset }) => transactionStartOffset >= 0)
+  const committed = open.filter(
+    ({ producerId, transactionStartOffset: start }) =>
+      !aborted.some((one) => one.producerId === producerId && one.lastOffset >= start)
+  )
+  return {
+    areUsed: open.length > 0 || producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0),
+    cutFrom: committed.map(({ transactionStartOffset }) => transactionStartOffset).sort((left, right) => left - right)
+  }
+}
+
+/** Sentences for the report of a restore, from the surveys of a topic's partitions. */
+export function transactionRemarks(
+  surveys: readonly { readonly endOffset: number; readonly transactions: TransactionsAtEnd }[]
+): string[] {
+  if (!surveys.some(({ transactions }) => transactions.areUsed)) return []
+  const cut = surveys.flatMap(({ endOffset, transactions: { cutFrom } }, partition) =>
+    cutFrom.map(
+      (offset) =>
+        `In partition ${partition}, the committed transaction that begins at offset ${offset} may be incomplete: ` +
+        `its records from offset ${endOffset} on were not uploaded. Consumers with read_committed get the part before.`
+    )
+  )
+  return [
+    ...cut,
+    'The topic was written with transactions. Each partition ends at its own last upload, so a recent transaction that also wrote to other partitions or topics may be there only in part.'
+  ]
+}

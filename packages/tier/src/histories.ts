@@ -1,0 +1,47 @@
+import type { TopicId } from '@gregor/base'
+import { currentTermOf, inheritedHistoryOf, type TopicHistory, withOwnTerms } from '@gregor/metadata'
+import type { Stamp } from './core/object-keys.ts'
+import type { TierPorts } from './ports.ts'
+import { noteHistory } from './topics/history-notes.ts'
+
+/** The histories of topics as this broker's metadata has them, and their copies in the bucket. */
+export class Histories {
+  readonly #ports: Pick<TierPorts, 'bucket' | 'image'>
+  /** The partitions of a topic share one write. */
+  readonly #noted = new Map<TopicId, Promise<void>>()
+
+  constructor(ports: Pick<TierPorts, 'bucket' | 'image'>) {
+    this.#ports = ports
+  }
+
+  /** For the objects of a leadership that has begun by now. */
+  stamp(): Stamp | undefined {
+    const { image } = this.#ports
+    const term = currentTermOf(image)
+    return term === undefined ? undefined : { term, index: image.appliedIndex }
+  }
+
+  of(topicId: TopicId): TopicHistory {
+    const { image } = this.#ports
+    return withOwnTerms(image, inheritedHistoryOf(image, topicId))
+  }
+
+  /** Resolves when the bucket has the topic's history up to the current term. */
+  note(topicId: TopicId): Promise<void> {
+    const term = currentTermOf(this.#ports.image)
+    if (term === undefined) return Promise.resolve()
+    const noted =
+      this.#noted.get(topicId) ??
+      noteHistory(this.#ports.bucket, topicId, { term, history: this.of(topicId) }).catch((error: unknown) => {
+        this.#noted.delete(topicId)
+        throw error
+      })
+    this.#noted.set(topicId, noted)
+    return noted
+  }
+
+  /** To be called when configs change: a term may have begun, or the objects of a topic may have been deleted. */
+  invalidate(): void {
+    this.#noted.clear()
+  }
+}

@@ -1,0 +1,27 @@
+import { baseOffsetOf, hasValidCrc, hasWholeBatch, lastOffsetOf, MAGIC_V2, magicOf } from '@gregor/protocol'
+import { DamagedObjectError } from '../core/footer.ts'
+import type { TierObject } from '../core/object-keys.ts'
+
+/** The batches of an object cannot be read from an offset on. */
+export class DamagedRecordsError extends DamagedObjectError {
+  readonly offset: number
+
+  constructor({ key, endOffset }: TierObject, offset: number) {
+    super(
+      `the object ${key} has a damaged record batch at offset ${offset}. ` +
+        `Put back an intact version of the object, or let consumers continue at offset ${endOffset}`
+    )
+    this.offset = offset
+  }
+}
+
+/** Whether a batch is complete, matches its checksum and lies within the offsets of its object. */
+export function isIntact(bytes: Buffer, at: number, object: TierObject): boolean {
+  return (
+    hasWholeBatch(bytes, at) &&
+    magicOf(bytes, at) === MAGIC_V2 &&
+    hasValidCrc(bytes, at) &&
+    baseOffsetOf(bytes, at) >= object.baseOffset &&
+    lastOffsetOf(bytes, at) < object.endOffset
+  )
+}

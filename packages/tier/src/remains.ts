@@ -1,0 +1,99 @@
+import { asError, within } from '@gregor/base'
+import { isTiered, type PartitionLog } from '@gregor/log'
+import type { PartitionOrigin } from '@gregor/metadata'
+import type { TierRemainsOf } from '@gregor/replication'
+import { listAll } from './bucket.ts'
+import { parseObject, partitionPrefix } from './core/object-keys.ts'
+import { problemOf, type TierProblem, type TierReport } from './reports.ts'
+import type { TierServices } from './services.ts'
+import { surveyPartition } from './topics/survey-topic.ts'
+
+/** How long a lookup may delay a leader whose log looks intact. */
+const OPTIONAL_TIMEOUT_MS = 3000
+const RETRY_MS = 2000
+
+/** Looks up what the bucket has of partitions whose elected leaders have empty logs. */
+export class Remains {
+  readonly #services: TierServices
+  readonly #onProblem: (log: PartitionLog, problem: TierProblem) => void
+  /** The logs that do not lead because their lookup fails. */
+  readonly #waiting = new Map<AbortSignal, { readonly log: PartitionLog; readonly problem: TierProblem }>()
+
+  constructor(services: TierServices, onProblem: (log: PartitionLog, problem: TierProblem) => void) {
+    this.#services = services
+    this.#onProblem = onProblem
+  }
+
+  readonly of: TierRemainsOf = async (log, { leaderEpoch, isRequired, signal }) => {
+    const { scheduler, clock } = this.#services.ports
+    if (!isRequired)
+      return within(scheduler, OPTIONAL_TIMEOUT_MS, this.#survey(log, leaderEpoch)).catch(() => undefined)
+    try {
+      while (!signal.aborted && isTiered(log.config)) {
+        try {
+          const remains = await this.#survey(log, leaderEpoch)
+          return isTiered(log.config) ? remains : undefined
+        } catch (error) {
+          const failure = problemOf(
+            'list',
+            asError(error),
+            this.#waiting.get(signal)?.problem.sinceMs ?? clock.wallMs()
+          )
+          const message = `the elected leader has an empty log, and serves no clients until it knows where the bucket ends: ${failure.message}`
+          const problem = { ...failure, message }
+          this.#waiting.set(signal, { log, problem })
+          if (!signal.aborted) this.#onProblem(log, problem)
+        }
+        await this.#pause(signal)
+      }
+      return undefined
+    } finally {
+      this.#waiting.delete(signal)
+    }
+  }
+
+  reports(): TierReport[] {
+    const none = { segments: 0, bytes: 0 }
+    return [...this.#waiting]
+      .filter(([signal]) => !signal.aborted)
+      .map(([, { log, problem }]) => ({
+        ...log.identity,
+        logStartOffset: log.logStartOffset,
+        localStartOffset: log.localStartOffset,
+        tierEndOffset: log.localStartOffset,
+        logEndOffset: log.logEndOffset,
+        localBytes: log.sizeBytes,
+        remote: undefined,
+        toUpload: { ...none, hold: undefined, sinceMs: undefined },
+        toDelete: none,
+        retentionUsed: { total: undefined, local: undefined },
+        uploadedMs: undefined,
+        problems: [problem]
+      }))
+  }
+
+  async #survey({ identity }: PartitionLog, leaderEpoch: number): Promise<PartitionOrigin | undefined> {
+    const { lists, ranges, footers, histories } = this.#services
+    const listed = await listAll(lists, partitionPrefix(identity))
+    // An object of this epoch or a later one is from a successor, or from a discarded history.
+    const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
+    if (objects.length === 0) return undefined
+    // The leader reports a gap. To start after it would have retention delete the objects before it.
+    const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
+    const survey = await surveyPartition(identity, objects, options)
+    return survey.chain.length === 0 ? undefined : survey
+  }
+
+  #pause(signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return Promise.resolve()
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel()
+        signal.removeEventListener('abort', end)
+        resolve()
+      }
+      const timer = this.#services.ports.scheduler.after(RETRY_MS, end)
+      signal.addEventListener('abort', end)
+    })
+  }
+}

@@ -1,0 +1,52 @@
+import type { TopicId } from '@gregor/base'
+import type { TopicHistory } from '@gregor/metadata'
+import { type Bucket, listAll } from '../bucket.ts'
+import { topicNotesPrefix } from '../core/object-keys.ts'
+import { readJson, writeJson } from './notes.ts'
+
+/** An object `topics/ID/history-NUMBER-TERM`. It holds the topic's history up to that term, for a restore without the metadata. */
+interface HistoryNote {
+  readonly key: string
+  /** Higher than that of all notes that were there when it was written. */
+  readonly number: number
+  readonly term: string
+}
+
+const prefixOf = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}history-`
+
+/** The latest comes first. */
+async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[]> {
+  const listed = await listAll(bucket, prefixOf(topicId))
+  return listed
+    .flatMap(({ key }) => {
+      const [, number, term] = /-(\d+)-([\da-f]+)$/.exec(key) ?? []
+      return term === undefined ? [] : [{ key, number: Number(number), term }]
+    })
+    .sort((left, right) => right.number - left.number)
+}
+
+/** Writes the note of a term unless it exists, and deletes the notes that it includes. */
+export async function noteHistory(
+  bucket: Bucket,
+  topicId: TopicId,
+  { term, history }: { readonly term: string; readonly history: TopicHistory }
+): Promise<void> {
+  const notes = await listNotes(bucket, topicId)
+  if (notes.some((note) => note.term === term)) return
+  await writeJson(bucket, `${prefixOf(topicId)}${(notes[0]?.number ?? 0) + 1}-${term}`, history)
+  for (const note of notes) if (note.term in history.terms) await bucket.delete(note.key)
+}
+
+/** The history of the cluster that used the topic last; undefined = there is no note. */
+export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<TopicHistory | undefined> {
+  let latest: { readonly term: string; readonly history: TopicHistory } | undefined
+  for (const { key, term } of await listNotes(bucket, topicId)) {
+    const history = await readJson<TopicHistory>(bucket, key, isHistory)
+    // A broker with stale metadata may have written its note after that of a later term.
+    if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
+  }
+  return latest?.history
+}
+
+const isHistory = ({ terms, uncheckedBelowEpoch }: Partial<TopicHistory>): boolean =>
+  typeof terms === 'object' && terms !== null && Number.isSafeInteger(uncheckedBelowEpoch)
