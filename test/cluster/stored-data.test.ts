@@ -1,5 +1,5 @@
-// What each released version has stored opens whole with this one. `STORE=name npm test -- cluster stored-data` stores the same
-// anew with the first release.
+// What each released version has stored opens whole with this one. `STORE=first npm test -- cluster stored-data` writes the
+// archive of a release again. release-state.test.ts covers hundreds of groups at default settings.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ZERO_TOPIC_ID } from '@gregor/base'
@@ -10,7 +10,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { afterEach, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Message } from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { releaseCommand } from '../support/releases.ts'
+import { type Release, releaseCommand } from '../support/releases.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
@@ -18,7 +18,8 @@ import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-const archiveOf = (name: string): string => join(repository, 'test/cluster/stored-data', `${name}.tar.gz`)
+const archiveOf = (release: Release): string =>
+  join(repository, 'test/cluster/stored-data', `${release}-release.tar.gz`)
 const settings = { 'offsets.topic.num.partitions': '2', 'transaction.state.log.num.partitions': '2' }
 let cluster: TestCluster | undefined
 beforeAll(prepareZstd)
@@ -163,10 +164,10 @@ async function check(running: TestCluster): Promise<void> {
   expect(await committedIn(kafka, 'paid')).toEqual(['committed', 'committed again'])
 }
 
-const toStore = process.env['STORE']
+const toStore = process.env['STORE'] as Release | undefined
 if (toStore !== undefined) {
-  test('stores data with the first release', async () => {
-    const command = await releaseCommand('first')
+  test('stores data with a release', async () => {
+    const command = await releaseCommand(toStore)
     cluster = await startTestCluster({ brokers: 1, settings, commandOf: () => command })
     await store(cluster)
     await cluster.stop(30_000)
@@ -187,8 +188,8 @@ if (toStore !== undefined) {
   }, 180_000)
 }
 
-test.each(['first-release'])(
-  'data of %s',
+test.each(['first', 'second'] as const)(
+  'data of the %s release opens whole',
   async (name) => {
     cluster = await startTestCluster({
       brokers: 1,

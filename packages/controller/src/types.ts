@@ -32,6 +32,8 @@ export interface IsrChange {
   readonly withdraw?: boolean
   /** The broker leads and has no room for records of producers: another replica of `isr` is to lead, on a broker with room. */
   readonly handOver?: boolean
+  /** The broker leads, and needs at least this leader epoch. Nothing else changes. */
+  readonly leaderEpochMin?: LeaderEpoch
 }
 
 /** The controller's result for one IsrChange; after a version error, the current state. */

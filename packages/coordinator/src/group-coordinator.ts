@@ -47,6 +47,7 @@ import { commitFailure } from './group/offsets/append-offsets.ts'
 import { offsetDeleteFailure } from './group/offsets/offset-delete.ts'
 import { fromSingleGroup, offsetFetchFailure, toSingleGroup } from './group/offsets/offset-fetch-versions.ts'
 import { groupRecordCodec } from './group/record-codec.ts'
+import type { GroupRecord } from './group/records.ts'
 import { checkGroupId, checkJoin, checkOffsetsGroupId, checkSync } from './group/request-checks.ts'
 import type { GroupSettings } from './group/settings.ts'
 import { runStateTask } from './group/share/state-calls.ts'
@@ -55,6 +56,8 @@ import { LagMeter } from './lag/lag-meter.ts'
 import type { LagPorts } from './lag/ports.ts'
 import { positionsOf } from './lag/positions.ts'
 import { groupCoordinatorMetrics } from './metrics.ts'
+import type { RelocationPorts } from './relocation/ports.ts'
+import { Relocation } from './relocation/relocation.ts'
 import type { EndTransactionMarker } from './runtime/core.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { CoordinatorLog, RuntimeObserver } from './runtime/ports.ts'
@@ -71,6 +74,8 @@ interface GroupCoordinatorOptions extends TopicLayout {
   /** Access to the leaders of partitions. Without it, the lag of groups is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
+  /** Without it, state that a migration left in the wrong partition stays there. */
+  readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
@@ -86,6 +91,7 @@ interface GroupCoordinatorOptions extends TopicLayout {
  */
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
+  readonly relocation: Relocation<GroupRecord>
   private readonly options: GroupCoordinatorOptions
   private readonly runtime: GroupRuntime
   private readonly committedOffsets: { inc(by?: number): void }
@@ -95,9 +101,17 @@ export class GroupCoordinator {
     const { settings, cluster, metrics } = options
     this.options = options
     this.committedOffsets = metrics.counter(groupCoordinatorMetrics.offsetCommits)
+    this.relocation = new Relocation({
+      ...options,
+      topic: '__consumer_offsets',
+      codec: groupRecordCodec,
+      submit: (partition, request) => this.runtime.submit(partition, request),
+      inject: (partition, input) => this.runtime.inject(partition, input)
+    })
     this.runtime = new CoordinatorRuntime({
       ...options,
-      createCore: () => new GroupCore({ settings, cluster }),
+      createCore: (partition, epoch) =>
+        new GroupCore({ settings, cluster, mayAdopt: this.relocation.begin(partition, epoch) }),
       codec: groupRecordCodec,
       observer: this.createObserver()
     })
@@ -122,6 +136,7 @@ export class GroupCoordinator {
 
   /** This broker became the leader of a partition of __consumer_offsets, or is no longer. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
+    if (!leading) this.relocation.end(partition)
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
@@ -140,6 +155,7 @@ export class GroupCoordinator {
   /** Answers all waiting requests and accepts no more. */
   close(): void {
     this.closed = true
+    this.relocation.close()
     this.runtime.close()
   }
 
@@ -272,7 +288,7 @@ export class GroupCoordinator {
     const groups = batched ? request.groups : [fromSingleGroup(request)]
     const answers = await Promise.all(
       groups.map((group) =>
-        this.ask<OffsetFetchResponseGroup>(group.groupId, checkOffsetsGroupId(group.groupId), {
+        this.ask<OffsetFetchResponseGroup>(group.groupId, this.checkOffsetFetch(group.groupId, request.requireStable), {
           input: (requestId) => ({ type: 'offset-fetch', requestId, group, requireStable: request.requireStable }),
           failure: (errorCode) => offsetFetchFailure(group, errorCode)
         })
@@ -308,15 +324,17 @@ export class GroupCoordinator {
   async listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse> {
     const refuse = (errorCode: number): ListGroupsResponse => ({ throttleTimeMs: 0, errorCode, groups: [] })
     if (this.closed) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    if (!this.runtime.loadingPartitions().next().done) return refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    const isLoading = !this.runtime.loadingPartitions().next().done || this.relocation.isLoading
+    if (isLoading) return refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
     const { statesFilter, typesFilter } = request
     const lists = await Promise.all(
-      Array.from(this.runtime.activePartitions(), (partition) =>
-        this.runtime.submit<readonly ListedGroup[]>(partition, {
+      Array.from(this.runtime.activePartitions(), async (partition) => {
+        const groups = await this.runtime.submit<readonly ListedGroup[]>(partition, {
           input: (requestId) => ({ type: 'list', requestId, statesFilter, typesFilter }),
           failure: () => []
         })
-      )
+        return groups.filter(({ groupId }) => !this.relocation.isMisplaced(partition, groupId))
+      })
     )
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, groups: lists.flat() }
   }
@@ -355,6 +373,12 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
+  /** Offsets are not stable while a transaction in the partition that Kafka used may still change them. */
+  private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
+    const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
+    return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)
+  }
+
   private ask<Response>(
     groupId: string,
     refusal: ErrorCode,
@@ -364,6 +388,9 @@ export class GroupCoordinator {
     if (refusal !== ErrorCode.NONE) return Promise.resolve(request.failure(refusal))
     const partition = this.partitionOf(groupId)
     if (partition === undefined) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    if (this.relocation.isLoadingKey(partition, groupId)) {
+      return Promise.resolve(request.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
+    }
     return this.runtime.submit(partition, request)
   }
 }

@@ -1,12 +1,14 @@
 import type { Clock, LeaderEpoch, Logger, Metrics, Scheduler, Timer } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import type { RelocationPorts } from './relocation/ports.ts'
+import { Relocation } from './relocation/relocation.ts'
 import type { RequestId } from './runtime/core.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { PrunableLog } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShareCoreOptions, ShareInput } from './share/coordinator/context.ts'
 import { createShareObserver, measureShareStates, type ShareRuntime } from './share/coordinator/metrics.ts'
-import { shareStateCodec } from './share/coordinator/record-codec.ts'
+import { shareStateCodec, type ShareStateRecord } from './share/coordinator/record-codec.ts'
 import { ShareCore } from './share/coordinator/share-core.ts'
 import { shareKeyName, withoutState } from './share/share-key.ts'
 import type {
@@ -21,6 +23,8 @@ import type {
 interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
   /** The partitions of __share_group_state that this broker leads. */
   readonly log: PrunableLog
+  /** Without it, state that a migration left in the wrong partition stays there. */
+  readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -32,6 +36,7 @@ interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
  * NOT_COORDINATOR. No method rejects.
  */
 export class ShareCoordinator implements ShareStates {
+  readonly relocation: Relocation<ShareStateRecord>
   readonly #options: ShareCoordinatorOptions
   readonly #runtime: ShareRuntime
   #pruning: Timer | undefined
@@ -39,9 +44,17 @@ export class ShareCoordinator implements ShareStates {
 
   constructor(options: ShareCoordinatorOptions) {
     this.#options = options
+    this.relocation = new Relocation({
+      ...options,
+      topic: '__share_group_state',
+      codec: shareStateCodec,
+      submit: (partition, request) => this.#runtime.submit(partition, request),
+      inject: (partition, input) => this.#runtime.inject(partition, input)
+    })
     this.#runtime = new CoordinatorRuntime({
       ...options,
-      createCore: () => new ShareCore(options),
+      createCore: (partition, epoch) =>
+        new ShareCore({ ...options, mayAdopt: this.relocation.begin(partition, epoch) }),
       codec: shareStateCodec,
       observer: createShareObserver(options)
     })
@@ -50,6 +63,7 @@ export class ShareCoordinator implements ShareStates {
 
   /** This broker became the leader of a partition of __share_group_state, or is no longer. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
+    if (!leading) this.relocation.end(partition)
     this.#runtime.onLeadership(partition, leading, epoch)
     if (leading && this.#pruning === undefined) this.#pruneLater()
   }
@@ -62,6 +76,7 @@ export class ShareCoordinator implements ShareStates {
   close(): void {
     this.#closed = true
     this.#pruning?.cancel()
+    this.relocation.close()
     this.#runtime.close()
   }
 
@@ -96,8 +111,12 @@ export class ShareCoordinator implements ShareStates {
     key: SharePartitionKey,
     input: (requestId: RequestId<Answer | (SavedState & StateSummary)>) => ShareInput
   ): Promise<Answer | (SavedState & StateSummary)> {
-    const partition = partitionIn(this.#options, shareKeyName(key))
+    const name = shareKeyName(key)
+    const partition = partitionIn(this.#options, name)
     if (partition === undefined) return Promise.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    if (this.relocation.isLoadingKey(partition, name)) {
+      return Promise.resolve(withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
+    }
     return this.#runtime.submit(partition, { input, failure: withoutState })
   }
 

@@ -11,6 +11,8 @@ import type {
   TransactionState as ListedTransaction
 } from '@gregor/protocol/messages/list-transactions'
 import { type MarkerPorts, MarkerWriter } from './markers/marker-writer.ts'
+import type { RelocationPorts } from './relocation/ports.ts'
+import { Relocation } from './relocation/relocation.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { CoordinatorLog } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
@@ -21,7 +23,7 @@ import type { ProducerClaim, TransactionInput } from './transaction/inputs.ts'
 import { measureTransactions, type TransactionRuntime } from './transaction/measure.ts'
 import type { TransactionVersion } from './transaction/metadata.ts'
 import type { TopicPartitions } from './transaction/partitions.ts'
-import { transactionRecordCodec } from './transaction/record-codec.ts'
+import { type TransactionRecord, transactionRecordCodec } from './transaction/record-codec.ts'
 import { checkExpected, checkTransactionalId } from './transaction/request-checks.ts'
 import type { TransactionSettings } from './transaction/settings.ts'
 import { stateOfName } from './transaction/states.ts'
@@ -37,6 +39,8 @@ interface TransactionCoordinatorOptions extends TopicLayout {
   readonly takeProducerId: () => Promise<number>
   /** Access to the leaders of the partitions of transactions. */
   readonly markers: MarkerPorts
+  /** Without it, state that a migration left in the wrong partition stays there. */
+  readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -68,6 +72,7 @@ interface EndTransaction extends ProducerClaim {
  * Callers check that partitions exist, and translate errors that older versions of a request do not know.
  */
 export class TransactionCoordinator {
+  readonly relocation: Relocation<TransactionRecord>
   private readonly options: TransactionCoordinatorOptions
   private readonly runtime: TransactionRuntime
   private readonly writer: MarkerWriter
@@ -82,12 +87,25 @@ export class TransactionCoordinator {
       onWritten: (task, partition) => this.runtime.inject(partition, { type: 'markers-written', task }),
       onFailure: (error) => metrics.counter(transactionCoordinatorMetrics.markerFailures, { error }).inc()
     })
+    this.relocation = new Relocation({
+      ...options,
+      topic: '__transaction_state',
+      codec: transactionRecordCodec,
+      writesMarkers: true,
+      submit: (partition, request) => this.runtime.submit(partition, request),
+      inject: (partition, input) => this.runtime.inject(partition, input)
+    })
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: (partition, epoch) => {
         // The new core asks for all markers again when it has loaded.
         this.writer.forget(partition)
-        return new TransactionCore({ settings, coordinatorEpoch: epoch })
+        return new TransactionCore({
+          settings,
+          coordinatorEpoch: epoch,
+          mayAdopt: this.relocation.begin(partition, epoch),
+          isOffered: (transactionalId) => this.relocation.isOffered(partition, transactionalId)
+        })
       },
       codec: transactionRecordCodec,
       observer: createTransactionObserver({
@@ -107,7 +125,10 @@ export class TransactionCoordinator {
 
   /** This broker became the leader of a partition of __transaction_state, or is no longer. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
-    if (!leading) this.writer.forget(partition)
+    if (!leading) {
+      this.writer.forget(partition)
+      this.relocation.end(partition)
+    }
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
@@ -120,6 +141,7 @@ export class TransactionCoordinator {
   close(): void {
     this.closed = true
     this.writer.close()
+    this.relocation.close()
     this.runtime.close()
   }
 
@@ -197,7 +219,8 @@ export class TransactionCoordinator {
       transactionStates
     })
     if (this.closed) return answer(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    if (!this.runtime.loadingPartitions().next().done) return answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    const isLoading = !this.runtime.loadingPartitions().next().done || this.relocation.isLoading
+    if (isLoading) return answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
     const matchesId = idFilter(request.transactionalIdPattern)
     if (matchesId === undefined) return answer(ErrorCode.INVALID_REGULAR_EXPRESSION)
     const lists = await Promise.all(
@@ -255,6 +278,12 @@ export class TransactionCoordinator {
     if (refusal !== ErrorCode.NONE) return Promise.resolve(request.failure(refusal))
     const partition = this.partitionOf(transactionalId)
     if (partition === undefined) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    if (
+      this.relocation.isLoadingKey(partition, transactionalId) ||
+      this.relocation.awaits(partition, transactionalId)
+    ) {
+      return Promise.resolve(request.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
+    }
     return this.runtime.submit(partition, request)
   }
 }

@@ -86,6 +86,11 @@ function alterOne(
   }
   const errorCode = changeProblem(state, brokerId, change, partition)
   if (errorCode !== ErrorCode.NONE) return failed(change, errorCode, partition)
+  const { leaderEpochMin } = change
+  if (leaderEpochMin !== undefined && leaderEpochMin > partition.leaderEpoch) {
+    const elect = partitionRules(state.image, partition, topicRule, (broker) => canLead(state, broker))
+    return done(change, { ...changePartition(partition, { newEpoch: true }, elect)!, leaderEpoch: leaderEpochMin })
+  }
   const members = new Set(change.isr.map((member) => member.brokerId))
   const isr = partition.replicas.filter((broker) => members.has(broker))
   if (change.handOver === true) {

@@ -30,6 +30,7 @@ import type {
   CallResponseInput,
   LogEndInput,
   PeerAddress,
+  MisplacedStateRequest,
   PeerConnection,
   FailureDetector,
   PeerIdentity,
@@ -123,6 +124,7 @@ export interface ControllerNodeOptions {
   readonly logDirsOf?: (broker: BrokerId) => Promise<readonly ReportedDir[]>
   /** Serves requests of other brokers to this one. Default: refuses them. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
+  readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
   readonly storage: RaftStorage
   readonly peers: Peers
   /** Learns how slow the other nodes are, and adapts timeouts to that. */
@@ -245,7 +247,8 @@ class Node implements ControllerNode {
    * controller.
    */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
-    const { serveBroker } = this.#options
+    const { serveBroker, serveMisplacedState } = this.#options
+    if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
     if (request.brokerRequest !== undefined && serveBroker !== undefined) return serveBroker(request.brokerRequest)
     if (request.quorumState === undefined) return this.#service.call(request, peer)
     this.#memberFeatures.set(BrokerId(peer.nodeId), peer.features ?? '')

@@ -201,6 +201,7 @@ function isrChange(change: WireChange): IsrChange {
   return {
     withdraw,
     handOver,
+    leaderEpochMin: LeaderEpoch(change.leaderEpochMin),
     topicId: TopicId(topicId),
     partition: PartitionIndex(partition),
     leaderEpoch: LeaderEpoch(leaderEpoch),

@@ -36,6 +36,25 @@ describe('UpdateFeatures', () => {
     expect(levels(controller)).toEqual(highest)
   })
 
+  test.each(['__consumer_offsets', '__transaction_state', '__share_group_state'])(
+    'changes gregor.coordinator.version only until %s exists',
+    (topic) => {
+      const name = 'gregor.coordinator.version'
+      for (const [first, second] of [
+        [0, 1],
+        [1, 0]
+      ] as const) {
+        const controller = new CoreHarness()
+        controller.up(1)
+        const set = (level: number) => update(controller, [name, level, level === 0 ? downgrade : upgrade])()
+        expect([set(second), set(first)]).toMatchObject([{ errorCode: ErrorCode.NONE }, { errorCode: ErrorCode.NONE }])
+        controller.createTopic(topic, [[1]])
+        expect(set(second).errorMessage).toContain(`it determines which partition of ${topic} holds each record`)
+        expect(levels(controller)[name]).toBe(first)
+      }
+    }
+  )
+
   test('changes nothing when one of several cannot be', () => {
     const controller = new CoreHarness()
     const before = levels(controller)

@@ -1,4 +1,4 @@
-import { finalizedLevel, gregorVersion, shareVersion } from '@gregor/metadata'
+import { coordinatorVersion, finalizedLevel, gregorVersion, shareVersion } from '@gregor/metadata'
 import { UpdateFeaturesApi, type UpdateFeaturesResponse } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { TestCluster } from '../support/test-cluster.ts'
@@ -29,12 +29,13 @@ test('a controller that is no broker tells what it supports, too', async () => {
 })
 
 test.each([
-  ['has share groups', [], 2],
-  ['with a voter of an earlier version has none', [3], 0]
-])('a new cluster %s', async (_, earlier, level) => {
+  ["has share groups and Kafka's placement of groups", [], 2, 1],
+  ['with a voter of an earlier version has neither', [3], 0, 0]
+])('a new cluster %s', async (_, earlier, level, coordinatorLevel) => {
   cluster = new TestCluster()
   for (const id of earlier) cluster.firstRelease.add(id)
   await cluster.start()
   await cluster.untilReady()
   expect(finalizedLevel(cluster.node(1).image, shareVersion)).toBe(level)
+  expect(finalizedLevel(cluster.node(1).image, coordinatorVersion)).toBe(coordinatorLevel)
 })

@@ -1,3 +1,4 @@
+import type { RelocationCoreOptions } from '../relocation/inputs.ts'
 import type {
   CommittedAnswer,
   Completion,
@@ -22,7 +23,7 @@ import type { GroupsState } from './state.ts'
 export type GroupEffect = Effect<GroupRecord, GroupInput, GroupOutput>
 
 /** What stays the same as long as this coordinator serves. */
-export interface GroupCoreOptions {
+export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly settings: GroupSettings
   readonly cluster: ClusterView
 }

@@ -49,7 +49,9 @@ export function appendDeletion(
   appendTombstones(context, groupId, records, {
     answers,
     whenComplete(next, errorCode) {
-      if (errorCode === ErrorCode.NONE) forgetDeletedGroup(next, groupId, cause)
+      if (errorCode !== ErrorCode.NONE) return
+      dropSoftState(next, groupId)
+      next.emit({ type: 'group-deleted', group: groupId, cause })
     }
   })
 }
@@ -61,7 +63,7 @@ export function groupRecordTombstones({ state }: GroupContext, groupId: string):
 }
 
 /** Drops the soft state of a deleted group. If members have joined meanwhile, the group continues without its past. */
-function forgetDeletedGroup(context: GroupContext, groupId: string, cause: 'request' | 'expiry'): void {
+export function dropSoftState(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic?.state === GroupStateName.empty) {
     for (const timer of classic.pendingMembers.values()) context.cancelTimer(timer)
@@ -70,7 +72,6 @@ function forgetDeletedGroup(context: GroupContext, groupId: string, cause: 'requ
   context.state.offsets.prune(groupId)
   if (context.state.consumerGroups.get(groupId) === undefined) context.state.consumerSoftState.delete(groupId)
   context.state.consumerGroups.prune(groupId)
-  context.emit({ type: 'group-deleted', group: groupId, cause })
 }
 
 export function deleteResult(groupId: string, errorCode: number): DeletableGroupResult {

@@ -1,7 +1,9 @@
 import { ErrorCode } from '@gregor/protocol'
+import type { RelocationInput } from '../relocation/inputs.ts'
 import { committedAnswer, type Now, type ShardCore } from '../runtime/core.ts'
 import { UndoLog } from '../runtime/undo-log.ts'
 import { VersionedMap } from '../runtime/versioned-map.ts'
+import { adoptGroup } from './adopt.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { restoreClassicGroup } from './classic/group-record.ts'
 import { heartbeat } from './classic/heartbeat.ts'
@@ -25,6 +27,7 @@ import { sweep } from './expiry.ts'
 import { GroupStore } from './group-store.ts'
 import { GroupHistories } from './history.ts'
 import type { GroupInput } from './inputs.ts'
+import { listMisplacedGroups, releaseGroup } from './misplaced.ts'
 import { removeOffsetsOfDeletedTopics, removeOffsetsOfTopics } from './offsets/deleted-topics.ts'
 import { commitOffsets } from './offsets/offset-commit.ts'
 import { deleteOffsets } from './offsets/offset-delete.ts'
@@ -38,6 +41,7 @@ import { dispatchShare } from './share/dispatch.ts'
 import { ShareGroup } from './share/share-group.ts'
 import { keepUp } from './share/upkeep.ts'
 import type { GroupsState } from './state.ts'
+import { Superseded } from './superseded.ts'
 
 /** The group coordinator of one partition of __consumer_offsets. */
 export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput> {
@@ -49,12 +53,13 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
   constructor(options: GroupCoreOptions) {
     this.options = options
     const { undoLog } = this
+    const offsets = new OffsetStore(undoLog)
     this.state = {
       undoLog,
       groupMetadata: new VersionedMap(undoLog),
       consumerGroups: new GroupStore((groupId) => new ConsumerGroup(groupId, undoLog)),
       shareGroups: new GroupStore((groupId) => new ShareGroup(groupId, undoLog)),
-      offsets: new OffsetStore(undoLog),
+      offsets,
       pendingOffsets: new PendingOffsets(undoLog),
       classicGroups: new Map(),
       consumerSoftState: new Map(),
@@ -62,12 +67,14 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
       history: new GroupHistories(options.settings['group.history.events']),
       loadedAtMs: 0,
       topicChanges: 0,
+      superseded: options.mayAdopt === true ? new Superseded(undoLog, offsets) : undefined,
       nextTimer: 1
     }
   }
 
   replay(record: GroupRecord): void {
     const { groupMetadata, consumerGroups, shareGroups, offsets, pendingOffsets } = this.state
+    this.state.superseded?.note(record)
     switch (record.type) {
       case 'offset':
         pendingOffsets.drop(record.key)
@@ -157,6 +164,19 @@ function onTopicsChanged(context: GroupContext, topics: ReadonlySet<string>): vo
   for (const group of context.state.shareGroups) keepUp(context, group)
 }
 
+function relocate(context: GroupContext, input: RelocationInput<GroupRecord>): void {
+  switch (input.type) {
+    case 'list-misplaced':
+      return context.respond(input.requestId, listMisplacedGroups(context, input.isMisplaced))
+    case 'adopt':
+      return adoptGroup({ context, superseded: context.state.superseded!, misplaced: input.misplaced }, input.requestId)
+    case 'release':
+      return releaseGroup(context, input.key, input.requestId)
+    case 'relocation-done':
+      context.state.superseded = undefined
+  }
+}
+
 function dispatch(context: GroupContext, input: GroupInput): void {
   switch (input.type) {
     case 'join':
@@ -203,6 +223,11 @@ function dispatch(context: GroupContext, input: GroupInput): void {
       return removeOffsetsOfTopics(context, input.topics)
     case 'sweep-timer':
       return sweep(context)
+    case 'list-misplaced':
+    case 'adopt':
+    case 'release':
+    case 'relocation-done':
+      return relocate(context, input)
     case 'session-timer':
     case 'pending-timer':
     case 'initial-delay-timer':

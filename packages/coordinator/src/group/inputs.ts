@@ -14,9 +14,11 @@ import type { OffsetDeleteRequest, OffsetDeleteResponse } from '@gregor/protocol
 import type { OffsetFetchRequestGroup, OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
 import type { SyncGroupRequest, SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/protocol/messages/txn-offset-commit'
+import type { RelocationInput } from '../relocation/inputs.ts'
 import type { RequestId, EndTransactionMarker } from '../runtime/core.ts'
 import type { ClassicStep, ConsumerSessionTimer } from './consumer/soft-state.ts'
 import type { HistoryEvent } from './history.ts'
+import type { GroupRecord } from './records.ts'
 import type { ShareInput } from './share/inputs.ts'
 
 /** The client that sent a request. DescribeGroups shows it for each member. */
@@ -172,6 +174,7 @@ export type GroupInput =
   | ConsumerGroupHeartbeatInput
   | ConsumerDescribeInput
   | ShareInput
+  | RelocationInput<GroupRecord>
   /** Topics were created, deleted or got more partitions. This may change what groups subscribe to. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }

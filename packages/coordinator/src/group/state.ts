@@ -12,6 +12,7 @@ import type { PendingOffsets } from './offsets/pending-offsets.ts'
 import type { ShareRecord } from './share/records.ts'
 import type { ShareGroup } from './share/share-group.ts'
 import type { ShareSoftState } from './share/soft-state.ts'
+import type { Superseded } from './superseded.ts'
 
 /** The state of one partition of __consumer_offsets. */
 export interface GroupsState {
@@ -38,5 +39,7 @@ export interface GroupsState {
   loadedAtMs: number
   /** The number of changes to topics since this coordinator was loaded. */
   topicChanges: number
+  /** Undefined unless the partition may adopt state from another. */
+  superseded: Superseded | undefined
   nextTimer: number
 }

@@ -1,3 +1,4 @@
+import type { RelocationCoreOptions } from '../relocation/inputs.ts'
 import type { CommittedAnswer, Completion, Effect, Now, RequestId } from '../runtime/core.ts'
 import type { TransactionEvent } from './events.ts'
 import type { TransactionInput } from './inputs.ts'
@@ -9,10 +10,12 @@ import type { TransactionsState } from './state.ts'
 export type TransactionEffect = Effect<TransactionRecord, TransactionInput, TransactionEvent>
 
 /** What stays the same as long as this coordinator serves. */
-export interface TransactionCoreOptions {
+export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
+  /** Whether another partition may have copied an id, and so decides how its transaction ends. */
+  readonly isOffered?: (transactionalId: string) => boolean
 }
 
 /** What happens after an append: first the answers, then `whenComplete`, with 0 if the record is committed. */
@@ -36,6 +39,10 @@ export class TransactionContext {
     this.settings = options.settings
     this.coordinatorEpoch = options.coordinatorEpoch
     this.now = now
+  }
+
+  isOffered(transactionalId: string): boolean {
+    return this.options.isOffered?.(transactionalId) === true
   }
 
   respond<Response>(request: RequestId<Response>, response: Response): void {

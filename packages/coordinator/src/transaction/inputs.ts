@@ -1,11 +1,13 @@
 import type { ListTransactionsRequest } from '@gregor/protocol/messages/list-transactions'
 import type { TransactionState as ListedTransaction } from '@gregor/protocol/messages/list-transactions'
 import type { TransactionState as DescribedTransaction } from '@gregor/protocol/messages/describe-transactions'
+import type { RelocationInput } from '../relocation/inputs.ts'
 import type { RequestId } from '../runtime/core.ts'
 import type { NeedsProducerId, ProducerAnswer } from './answers.ts'
 import type { MarkerTask } from './marker-task.ts'
 import type { TransactionVersion } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
+import type { TransactionRecord } from './record-codec.ts'
 
 /** The producer that a request names as its sender. */
 export interface ProducerClaim {
@@ -68,6 +70,7 @@ export type TransactionInput =
   | EndInput
   | DescribeInput
   | ListInput
+  | RelocationInput<TransactionRecord>
   /** All partitions that still exist have the marker. */
   | { readonly type: 'markers-written'; readonly task: MarkerTask }
   /** The log did not confirm that the transaction is complete: write it again. */

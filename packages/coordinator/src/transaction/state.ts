@@ -14,6 +14,8 @@ export interface TransactionsState {
   readonly deadlines: Map<string, Deadline>
   /** Whether the timers of the two periodic checks are set. They are not while there is nothing to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
+  /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another. */
+  deletedIds: VersionedMap<string, true> | undefined
   nextTimer: number
 }
 

@@ -41,7 +41,8 @@ export function abortWithProducerId(
 }
 
 function isTimedOut(context: TransactionContext, transactionalId: string, transaction: TransactionMetadata): boolean {
-  return deadlineOf(context, transactionalId, transaction).monotonicMs < context.now.monotonicMs
+  const { monotonicMs } = deadlineOf(context, transactionalId, transaction)
+  return monotonicMs < context.now.monotonicMs && !context.isOffered(transactionalId)
 }
 
 function abort(

@@ -12,6 +12,7 @@ import type { TransactionEvent } from './events.ts'
 import { initProducer } from './init-producer.ts'
 import type { TransactionInput } from './inputs.ts'
 import type { TransactionRecord } from './record-codec.ts'
+import { adoptId, listMisplacedIds, releaseId } from './relocate.ts'
 import type { TransactionsState } from './state.ts'
 import { isPrepared, TransactionState } from './states.ts'
 import { abortTimedOut, abortWithProducerId, removeExpired } from './sweeps.ts'
@@ -32,14 +33,16 @@ export class TransactionCore implements ShardCore<TransactionRecord, Transaction
       ending: new Map(),
       deadlines: new Map(),
       sweeps: { timeouts: false, expiry: false },
+      deletedIds: options.mayAdopt === true ? new VersionedMap(undoLog) : undefined,
       nextTimer: 1
     }
   }
 
   replay({ transactionalId, value }: TransactionRecord): void {
-    const { transactions } = this.state
-    if (value === null) transactions.delete(transactionalId)
-    else transactions.set(transactionalId, value)
+    const { transactions, deletedIds } = this.state
+    if (value !== null) return transactions.set(transactionalId, value)
+    transactions.delete(transactionalId)
+    deletedIds?.set(transactionalId, true)
   }
 
   /** Completes the transactions whose outcome is already in the log. */
@@ -93,6 +96,15 @@ function dispatch(context: TransactionContext, input: TransactionInput): void {
       return abortWithProducerId(context, input)
     case 'expiry-timer':
       return removeExpired(context)
+    case 'list-misplaced':
+      return listMisplacedIds(context, input)
+    case 'adopt':
+      return adoptId(context, input)
+    case 'release':
+      return releaseId(context, input)
+    case 'relocation-done':
+      context.state.deletedIds = undefined
+      return undefined
     default:
       return unreachable(input)
   }

@@ -3,6 +3,7 @@ import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { GroupCoordinator } from '../../src/group-coordinator.ts'
 import type { GroupSettings } from '../../src/group/settings.ts'
 import type { LagPorts } from '../../src/lag/ports.ts'
+import type { RelocationPorts } from '../../src/relocation/ports.ts'
 import { partitionFor } from '../../src/runtime/partition-for.ts'
 import { defaultSettings } from './group-story.ts'
 import { SteppedTime } from './stepped-time.ts'
@@ -27,7 +28,13 @@ export class CoordinatorStory {
   partitionCount = PARTITIONS
   private readonly collectors: (() => void)[] = []
 
-  constructor(log = new MemoryLog(), settings: Partial<GroupSettings> = {}, lag?: LagPorts) {
+  /** With `relocation`, the cluster places groups by masked hashes. */
+  constructor(
+    log = new MemoryLog(),
+    settings: Partial<GroupSettings> = {},
+    lag?: LagPorts,
+    relocation?: RelocationPorts
+  ) {
     this.log = log
     this.coordinator = new GroupCoordinator({
       settings: { ...defaultSettings, ...settings },
@@ -35,7 +42,8 @@ export class CoordinatorStory {
       shareStates: this.shareStates,
       ...(lag && { lag }),
       log,
-      placement: () => 'kafka',
+      placement: () => (relocation === undefined ? 'kafka' : 'masked'),
+      ...(relocation && { relocation }),
       partitionCount: () => this.partitionCount,
       clock: this.time,
       scheduler: this.time,

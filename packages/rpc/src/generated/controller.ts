@@ -663,6 +663,8 @@ export interface CallRequest {
   readonly brokerRequest: BrokerRequest | undefined
   /** Its answer is the error code alone. */
   readonly tierChange: TierChangeRequest | undefined
+  /** Answered by every broker that supports gregor.coordinator.version 1. */
+  readonly misplacedState: MisplacedStateRequest | undefined
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -673,6 +675,7 @@ export interface CallRequestInput {
   readonly joinQuorum?: JoinQuorumRequestInput | undefined
   readonly brokerRequest?: BrokerRequestInput | undefined
   readonly tierChange?: TierChangeRequestInput | undefined
+  readonly misplacedState?: MisplacedStateRequestInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -684,6 +687,7 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.joinQuorum !== undefined) size += 1 + sizeNested(sizeJoinQuorumRequest(message.joinQuorum))
   if (message.brokerRequest !== undefined) size += 1 + sizeNested(sizeBrokerRequest(message.brokerRequest))
   if (message.tierChange !== undefined) size += 1 + sizeNested(sizeTierChangeRequest(message.tierChange))
+  if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateRequest(message.misplacedState))
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -719,6 +723,10 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(66).uint32(sizeTierChangeRequest(message.tierChange))
     writeTierChangeRequest(message.tierChange, writer)
   }
+  if (message.misplacedState !== undefined) {
+    writer.uint32(162).uint32(sizeMisplacedStateRequest(message.misplacedState))
+    writeMisplacedStateRequest(message.misplacedState, writer)
+  }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
   let alterPartition: AlterPartitionRequest | undefined
@@ -729,47 +737,52 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let joinQuorum: JoinQuorumRequest | undefined
   let brokerRequest: BrokerRequest | undefined
   let tierChange: TierChangeRequest | undefined
+  let misplacedState: MisplacedStateRequest | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = undefined
         break
       case 66:
         tierChange = readTierChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = undefined
+        break
+      case 162:
+        misplacedState = readMisplacedStateRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -785,6 +798,7 @@ export interface CallResponse {
   readonly joinQuorum: JoinQuorumResponse | undefined
   readonly peerDown: PeerDownResponse | undefined
   readonly brokerResponse: BrokerResponse | undefined
+  readonly misplacedState: MisplacedStateResponse | undefined
 }
 export interface CallResponseInput {
   readonly errorCode?: number | undefined
@@ -797,6 +811,7 @@ export interface CallResponseInput {
   readonly joinQuorum?: JoinQuorumResponseInput | undefined
   readonly peerDown?: PeerDownResponseInput | undefined
   readonly brokerResponse?: BrokerResponseInput | undefined
+  readonly misplacedState?: MisplacedStateResponseInput | undefined
 }
 function sizeCallResponse(message: CallResponseInput): number {
   let size = 0
@@ -810,6 +825,7 @@ function sizeCallResponse(message: CallResponseInput): number {
   if (message.joinQuorum !== undefined) size += 1 + sizeNested(sizeJoinQuorumResponse(message.joinQuorum))
   if (message.peerDown !== undefined) size += 1 + sizeNested(sizePeerDownResponse(message.peerDown))
   if (message.brokerResponse !== undefined) size += 1 + sizeNested(sizeBrokerResponse(message.brokerResponse))
+  if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateResponse(message.misplacedState))
   return size
 }
 function writeCallResponse(message: CallResponseInput, writer: WireWriter): void {
@@ -850,6 +866,10 @@ function writeCallResponse(message: CallResponseInput, writer: WireWriter): void
     writer.uint32(82).uint32(sizeBrokerResponse(message.brokerResponse))
     writeBrokerResponse(message.brokerResponse, writer)
   }
+  if (message.misplacedState !== undefined) {
+    writer.uint32(162).uint32(sizeMisplacedStateResponse(message.misplacedState))
+    writeMisplacedStateResponse(message.misplacedState, writer)
+  }
 }
 function readCallResponse(reader: Reader, end: number): CallResponse {
   let errorCode = 0
@@ -862,6 +882,7 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
   let joinQuorum: JoinQuorumResponse | undefined
   let peerDown: PeerDownResponse | undefined
   let brokerResponse: BrokerResponse | undefined
+  let misplacedState: MisplacedStateResponse | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -876,38 +897,42 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
         break
       case 34:
         alterPartition = readAlterPartitionResponse(reader, readEnd(reader))
-        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = undefined
+        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
         break
       case 42:
         allocateProducerIds = readAllocateProducerIdsResponse(reader, readEnd(reader))
-        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = undefined
+        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
         break
       case 50:
         forward = readForwardResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = undefined
+        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
         break
       case 58:
         quorumState = readQuorumStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = undefined
+        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
         break
       case 66:
         joinQuorum = readJoinQuorumResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = undefined
         break
       case 74:
         peerDown = readPeerDownResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = undefined
         break
       case 82:
         brokerResponse = readBrokerResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = undefined
+        break
+      case 162:
+        misplacedState = readMisplacedStateResponse(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse }
+  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState }
 }
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
@@ -983,6 +1008,8 @@ export interface PartitionChange {
    * versions only take over `isr`.
    */
   readonly handOver: boolean
+  /** The sender leads, and needs at least this leader epoch; 0 = any. Earlier versions only take over `isr`. */
+  readonly leaderEpochMin: number
 }
 export interface PartitionChangeInput {
   readonly topicId?: string | undefined
@@ -992,6 +1019,7 @@ export interface PartitionChangeInput {
   readonly isr?: readonly IsrMemberInput[] | undefined
   readonly withdraw?: boolean | undefined
   readonly handOver?: boolean | undefined
+  readonly leaderEpochMin?: number | undefined
 }
 function sizePartitionChange(message: PartitionChangeInput): number {
   let size = 0
@@ -1002,6 +1030,7 @@ function sizePartitionChange(message: PartitionChangeInput): number {
   for (const one of message.isr ?? []) size += 1 + sizeNested(sizeIsrMember(one))
   if (message.withdraw !== undefined && message.withdraw !== false) size += 1 + 1
   if (message.handOver !== undefined && message.handOver !== false) size += 1 + 1
+  if (message.leaderEpochMin !== undefined && message.leaderEpochMin !== 0) size += 2 + sizeSint32(message.leaderEpochMin)
   return size
 }
 function writePartitionChange(message: PartitionChangeInput, writer: WireWriter): void {
@@ -1027,6 +1056,9 @@ function writePartitionChange(message: PartitionChangeInput, writer: WireWriter)
   if (message.handOver !== undefined && message.handOver !== false) {
     writer.uint32(56).bool(message.handOver)
   }
+  if (message.leaderEpochMin !== undefined && message.leaderEpochMin !== 0) {
+    writer.uint32(160).sint32(message.leaderEpochMin)
+  }
 }
 function readPartitionChange(reader: Reader, end: number): PartitionChange {
   let topicId = ''
@@ -1036,6 +1068,7 @@ function readPartitionChange(reader: Reader, end: number): PartitionChange {
   const isr: IsrMember[] = []
   let withdraw = false
   let handOver = false
+  let leaderEpochMin = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1060,12 +1093,15 @@ function readPartitionChange(reader: Reader, end: number): PartitionChange {
       case 56:
         handOver = reader.bool()
         break
+      case 160:
+        leaderEpochMin = reader.sint32()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { topicId, partition, leaderEpoch, partitionEpoch, isr, withdraw, handOver }
+  return { topicId, partition, leaderEpoch, partitionEpoch, isr, withdraw, handOver, leaderEpochMin }
 }
 export const PartitionChange: Codec<PartitionChange, PartitionChangeInput> = codec({ size: sizePartitionChange, write: writePartitionChange, read: readPartitionChange })
 
@@ -2178,6 +2214,284 @@ function readBrokerResponse(reader: Reader, end: number): BrokerResponse {
   return { body }
 }
 export const BrokerResponse: Codec<BrokerResponse, BrokerResponseInput> = codec({ size: sizeBrokerResponse, write: writeBrokerResponse, read: readBrokerResponse })
+
+/**
+ * Asks the leader of a coordinator partition for state that Kafka stored there, and that this cluster looks for in the sender's
+ * partition.
+ */
+export interface MisplacedStateRequest {
+  readonly topic: string
+  readonly partition: number
+  /** Keys whose state the sender no longer needs. The receiver deletes them first. */
+  readonly releases: readonly MisplacedRelease[]
+}
+export interface MisplacedStateRequestInput {
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+  readonly releases?: readonly MisplacedReleaseInput[] | undefined
+}
+function sizeMisplacedStateRequest(message: MisplacedStateRequestInput): number {
+  let size = 0
+  if (message.topic !== undefined && message.topic !== '') size += 1 + sizeString(message.topic)
+  if (message.partition !== undefined && message.partition !== 0) size += 1 + sizeInt32(message.partition)
+  for (const one of message.releases ?? []) size += 1 + sizeNested(sizeMisplacedRelease(one))
+  return size
+}
+function writeMisplacedStateRequest(message: MisplacedStateRequestInput, writer: WireWriter): void {
+  if (message.topic !== undefined && message.topic !== '') {
+    writer.uint32(10).string(message.topic)
+  }
+  if (message.partition !== undefined && message.partition !== 0) {
+    writer.uint32(16).int32(message.partition)
+  }
+  for (const one of message.releases ?? []) {
+    writer.uint32(26).uint32(sizeMisplacedRelease(one))
+    writeMisplacedRelease(one, writer)
+  }
+}
+function readMisplacedStateRequest(reader: Reader, end: number): MisplacedStateRequest {
+  let topic = ''
+  let partition = 0
+  const releases: MisplacedRelease[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        topic = reader.string()
+        break
+      case 16:
+        partition = reader.int32()
+        break
+      case 26:
+        releases.push(readMisplacedRelease(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { topic, partition, releases }
+}
+export const MisplacedStateRequest: Codec<MisplacedStateRequest, MisplacedStateRequestInput> = codec({ size: sizeMisplacedStateRequest, write: writeMisplacedStateRequest, read: readMisplacedStateRequest })
+
+export interface MisplacedRelease {
+  readonly key: string
+  /** The sender has newer state of its own, so an open transaction of the key must be aborted. */
+  readonly isSuperseded: boolean
+}
+export interface MisplacedReleaseInput {
+  readonly key?: string | undefined
+  readonly isSuperseded?: boolean | undefined
+}
+function sizeMisplacedRelease(message: MisplacedReleaseInput): number {
+  let size = 0
+  if (message.key !== undefined && message.key !== '') size += 1 + sizeString(message.key)
+  if (message.isSuperseded !== undefined && message.isSuperseded !== false) size += 1 + 1
+  return size
+}
+function writeMisplacedRelease(message: MisplacedReleaseInput, writer: WireWriter): void {
+  if (message.key !== undefined && message.key !== '') {
+    writer.uint32(10).string(message.key)
+  }
+  if (message.isSuperseded !== undefined && message.isSuperseded !== false) {
+    writer.uint32(16).bool(message.isSuperseded)
+  }
+}
+function readMisplacedRelease(reader: Reader, end: number): MisplacedRelease {
+  let key = ''
+  let isSuperseded = false
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        key = reader.string()
+        break
+      case 16:
+        isSuperseded = reader.bool()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { key, isSuperseded }
+}
+export const MisplacedRelease: Codec<MisplacedRelease, MisplacedReleaseInput> = codec({ size: sizeMisplacedRelease, write: writeMisplacedRelease, read: readMisplacedRelease })
+
+export interface MisplacedStateResponse {
+  readonly errorCode: number
+  readonly leaderEpoch: number
+  readonly entries: readonly MisplacedEntry[]
+  readonly hasMore: boolean
+}
+export interface MisplacedStateResponseInput {
+  readonly errorCode?: number | undefined
+  readonly leaderEpoch?: number | undefined
+  readonly entries?: readonly MisplacedEntryInput[] | undefined
+  readonly hasMore?: boolean | undefined
+}
+function sizeMisplacedStateResponse(message: MisplacedStateResponseInput): number {
+  let size = 0
+  if (message.errorCode !== undefined && message.errorCode !== 0) size += 1 + sizeInt32(message.errorCode)
+  if (message.leaderEpoch !== undefined && message.leaderEpoch !== 0) size += 1 + sizeSint32(message.leaderEpoch)
+  for (const one of message.entries ?? []) size += 1 + sizeNested(sizeMisplacedEntry(one))
+  if (message.hasMore !== undefined && message.hasMore !== false) size += 1 + 1
+  return size
+}
+function writeMisplacedStateResponse(message: MisplacedStateResponseInput, writer: WireWriter): void {
+  if (message.errorCode !== undefined && message.errorCode !== 0) {
+    writer.uint32(8).int32(message.errorCode)
+  }
+  if (message.leaderEpoch !== undefined && message.leaderEpoch !== 0) {
+    writer.uint32(16).sint32(message.leaderEpoch)
+  }
+  for (const one of message.entries ?? []) {
+    writer.uint32(26).uint32(sizeMisplacedEntry(one))
+    writeMisplacedEntry(one, writer)
+  }
+  if (message.hasMore !== undefined && message.hasMore !== false) {
+    writer.uint32(32).bool(message.hasMore)
+  }
+}
+function readMisplacedStateResponse(reader: Reader, end: number): MisplacedStateResponse {
+  let errorCode = 0
+  let leaderEpoch = 0
+  const entries: MisplacedEntry[] = []
+  let hasMore = false
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        errorCode = reader.int32()
+        break
+      case 16:
+        leaderEpoch = reader.sint32()
+        break
+      case 26:
+        entries.push(readMisplacedEntry(reader, readEnd(reader)))
+        break
+      case 32:
+        hasMore = reader.bool()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { errorCode, leaderEpoch, entries, hasMore }
+}
+export const MisplacedStateResponse: Codec<MisplacedStateResponse, MisplacedStateResponseInput> = codec({ size: sizeMisplacedStateResponse, write: writeMisplacedStateResponse, read: readMisplacedStateResponse })
+
+export interface MisplacedEntry {
+  /** A group id, transactional id or share key. */
+  readonly key: string
+  readonly records: readonly MisplacedRecord[]
+  /** The state depends on a transaction that has not ended. */
+  readonly isUndecided: boolean
+  /** The state cannot change any more. */
+  readonly isFinal: boolean
+}
+export interface MisplacedEntryInput {
+  readonly key?: string | undefined
+  readonly records?: readonly MisplacedRecordInput[] | undefined
+  readonly isUndecided?: boolean | undefined
+  readonly isFinal?: boolean | undefined
+}
+function sizeMisplacedEntry(message: MisplacedEntryInput): number {
+  let size = 0
+  if (message.key !== undefined && message.key !== '') size += 1 + sizeString(message.key)
+  for (const one of message.records ?? []) size += 1 + sizeNested(sizeMisplacedRecord(one))
+  if (message.isUndecided !== undefined && message.isUndecided !== false) size += 1 + 1
+  if (message.isFinal !== undefined && message.isFinal !== false) size += 1 + 1
+  return size
+}
+function writeMisplacedEntry(message: MisplacedEntryInput, writer: WireWriter): void {
+  if (message.key !== undefined && message.key !== '') {
+    writer.uint32(10).string(message.key)
+  }
+  for (const one of message.records ?? []) {
+    writer.uint32(18).uint32(sizeMisplacedRecord(one))
+    writeMisplacedRecord(one, writer)
+  }
+  if (message.isUndecided !== undefined && message.isUndecided !== false) {
+    writer.uint32(24).bool(message.isUndecided)
+  }
+  if (message.isFinal !== undefined && message.isFinal !== false) {
+    writer.uint32(32).bool(message.isFinal)
+  }
+}
+function readMisplacedEntry(reader: Reader, end: number): MisplacedEntry {
+  let key = ''
+  const records: MisplacedRecord[] = []
+  let isUndecided = false
+  let isFinal = false
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        key = reader.string()
+        break
+      case 18:
+        records.push(readMisplacedRecord(reader, readEnd(reader)))
+        break
+      case 24:
+        isUndecided = reader.bool()
+        break
+      case 32:
+        isFinal = reader.bool()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { key, records, isUndecided, isFinal }
+}
+export const MisplacedEntry: Codec<MisplacedEntry, MisplacedEntryInput> = codec({ size: sizeMisplacedEntry, write: writeMisplacedEntry, read: readMisplacedEntry })
+
+/** In the format of the coordinator's topic. */
+export interface MisplacedRecord {
+  readonly key: Buffer
+  readonly value: Buffer
+}
+export interface MisplacedRecordInput {
+  readonly key?: Uint8Array | undefined
+  readonly value?: Uint8Array | undefined
+}
+function sizeMisplacedRecord(message: MisplacedRecordInput): number {
+  let size = 0
+  if (message.key !== undefined && message.key.length > 0) size += 1 + sizeBytes(message.key)
+  if (message.value !== undefined && message.value.length > 0) size += 1 + sizeBytes(message.value)
+  return size
+}
+function writeMisplacedRecord(message: MisplacedRecordInput, writer: WireWriter): void {
+  if (message.key !== undefined && message.key.length > 0) {
+    writer.uint32(10).bytes(message.key)
+  }
+  if (message.value !== undefined && message.value.length > 0) {
+    writer.uint32(18).bytes(message.value)
+  }
+}
+function readMisplacedRecord(reader: Reader, end: number): MisplacedRecord {
+  let key: Buffer = noBytes
+  let value: Buffer = noBytes
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        key = readBytes(reader)
+        break
+      case 18:
+        value = readBytes(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { key, value }
+}
+export const MisplacedRecord: Codec<MisplacedRecord, MisplacedRecordInput> = codec({ size: sizeMisplacedRecord, write: writeMisplacedRecord, read: readMisplacedRecord })
 
 export type PingRequest = Readonly<Record<never, never>>
 export type PingRequestInput = PingRequest

@@ -2,7 +2,13 @@ import { asError, BrokerId } from '@gregor/base'
 import type { BrokerRequest, ServeBrokerRequest } from '@gregor/broker'
 import type { MetadataImage } from '@gregor/metadata'
 import { type Api, ErrorCode, errorInfo, ProtocolError, Reader, Writer } from '@gregor/protocol'
-import type { CallResponseInput, PeerConnection, PeerPool } from '@gregor/rpc'
+import type {
+  CallResponseInput,
+  MisplacedStateRequest,
+  MisplacedStateResponse,
+  PeerConnection,
+  PeerPool
+} from '@gregor/rpc'
 
 export interface BrokerRequestsOptions {
   readonly nodeId: BrokerId
@@ -10,6 +16,8 @@ export interface BrokerRequestsOptions {
   readonly peers: PeerPool
   /** Serves a request of another broker; undefined until this broker serves. */
   readonly serve: () => ServeBrokerRequest | undefined
+  /** Passes a request to the coordinator of its topic. */
+  readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
 }
 
 /** Sends requests of Kafka's protocol to other brokers, and answers theirs. Requests to this broker itself need no connection. */
@@ -44,6 +52,22 @@ export class BrokerRequests {
       const errorCode = error instanceof ProtocolError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR
       return { leaderId: -1, errorCode, errorMessage: asError(error).message }
     }
+  }
+
+  /** Asks a coordinator for state that belongs to another partition. Rejects like `ask`. */
+  async askMisplacedState(
+    broker: BrokerId,
+    request: MisplacedStateRequest,
+    deadlineMs: number
+  ): Promise<MisplacedStateResponse> {
+    if (broker === this.#options.nodeId) return this.#options.serveMisplacedState(request)
+    const response = await this.#connectionTo(broker).call({ misplacedState: request }, { deadlineMs })
+    if (response.misplacedState !== undefined) return response.misplacedState
+    throw new Error(`broker ${broker} refused: ${errorInfo(response.errorCode).name}: ${response.errorMessage}`)
+  }
+
+  async answerMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
+    return { leaderId: -1, misplacedState: await this.#options.serveMisplacedState(request) }
   }
 
   async #askSelf(request: BrokerRequest): Promise<Uint8Array> {

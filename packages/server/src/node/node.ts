@@ -52,6 +52,7 @@ import { markerPorts } from './marker-ports.ts'
 import { checkBucketOfController, missingBucketError } from './missing-bucket.ts'
 import type { NodeTier } from './node-tier.ts'
 import { type DescriptorPlan, descriptorUses, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
+import { relocationPorts } from './relocation-ports.ts'
 import { topicSettings } from './topic-settings.ts'
 
 /** Whether the broker serves clients, and why not. */
@@ -198,6 +199,8 @@ class Node {
   readonly #onFailure: (error: Error) => void
   readonly #retry: ShortageRetry
   readonly #http: LazyHttp
+  /** By the topic of the coordinator. */
+  readonly #relocations = new Map<string, Pick<GroupCoordinator['relocation'], 'serve' | 'onMetadata'>>()
   #identities: readonly FolderIdentity[]
   #identityWritten: Promise<void> = Promise.resolve()
   #server: PeerServer | undefined
@@ -400,7 +403,13 @@ class Node {
       nodeId,
       image,
       peers: brokerPeers,
-      serve: () => (this.#serving ? this.#broker?.serveBrokerRequest : undefined)
+      serve: () => (this.#serving ? this.#broker?.serveBrokerRequest : undefined),
+      serveMisplacedState: (request) => this.#relocations.get(request.topic)!.serve(request)
+    })
+    const wasMigrated = this.#takenOver !== undefined
+    const layoutOf = (topic: string) => ({
+      ...topicLayout(image, topic),
+      relocation: relocationPorts({ topic, image, brokers, controller: client, wasMigrated })
     })
     const shareCoordinator = new ShareCoordinator({
       ...platformFor(platform, 'coordinator'),
@@ -411,7 +420,7 @@ class Node {
         replicas,
         timeoutMs: values['share.coordinator.write.timeout.ms']
       }),
-      ...topicLayout(image, internalTopics.shareGroupState),
+      ...layoutOf(internalTopics.shareGroupState),
       partitionExists: ({ topicId, partition }) => image.partition(topicId, partition) !== undefined
     })
     const shareStates = new ShareStateClient({
@@ -433,7 +442,7 @@ class Node {
         replicas,
         timeoutMs: values['offsets.commit.timeout.ms']
       }),
-      ...topicLayout(image, internalTopics.consumerOffsets)
+      ...layoutOf(internalTopics.consumerOffsets)
     })
     const producerIds = new ProducerIdManager(client)
     const timeoutMs = values['request.timeout.ms']
@@ -441,10 +450,14 @@ class Node {
       ...platformFor(platform, 'coordinator'),
       settings: values,
       log: coordinatorLog({ topic: internalTopics.transactionState, image, replicas, timeoutMs }),
-      ...topicLayout(image, internalTopics.transactionState),
+      ...layoutOf(internalTopics.transactionState),
       takeProducerId: () => producerIds.take(),
       markers: markerPorts({ image, brokers })
     })
+    this.#relocations
+      .set(internalTopics.consumerOffsets, groups.relocation)
+      .set(internalTopics.transactionState, transactions.relocation)
+      .set(internalTopics.shareGroupState, shareCoordinator.relocation)
     server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: this.#http.acceptRelay })
     replicas.onLeadership(({ topic, partition, leading, leaderEpoch }) => {
       if (topic === internalTopics.consumerOffsets) groups.onLeadership(partition, leading, leaderEpoch)
@@ -526,6 +539,7 @@ class Node {
       logEnds: () => logEndsOf(nodeId, controller.image, this.#logs),
       onPeerLost: (peer) => this.#peerLost(peer),
       logDirsOf: (broker) => logDirsOf(this.#brokerRequests!, broker, controller.image),
+      serveMisplacedState: (request) => this.#brokerRequests!.answerMisplacedState(request),
       serveBroker: (request) => this.#brokerRequests!.answer(request),
       onFailure: this.#onFailure
     })
@@ -587,6 +601,7 @@ class Node {
     this.#tier?.apply(delta)
     notifyGroups(this.#groups!, delta)
     this.#transactions!.onMetadata()
+    for (const relocation of this.#relocations.values()) relocation.onMetadata()
     if (delta.removedTopics.length > 0) this.#shareCoordinator!.onTopicsDeleted()
     if (delta.clusterIdSet) {
       this.#noteIdentity({ clusterId: this.#controller!.image.clusterId }).catch(this.#onFailure)

@@ -54,6 +54,11 @@ export class PendingOffsets {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true
   }
 
+  /** Like `isUndecided`, for any offset of a group. */
+  isAnyUndecided(group: string): boolean {
+    return this.counts.has(group) || this.counts.committed(group) !== undefined
+  }
+
   /** The partitions of a group that have pending offsets, without duplicates. */
   keysOf(group: string): readonly OffsetKey[] {
     return Array.from(this.counts.get(group)?.keys() ?? [], (text) => {

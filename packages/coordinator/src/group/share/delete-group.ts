@@ -36,10 +36,14 @@ export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput)
   })
 }
 
-function appendTombstones(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
+/** The tombstones of a share group without members. */
+export function shareGroupTombstones(groupId: string): ShareRecord[] {
   const types = ['share-states', 'share-target-epoch', 'share-group'] as const
-  const tombstones = types.map((type): ShareRecord => ({ type, group: groupId, value: null }))
-  appendShareChange(context, groupId, tombstones, {
+  return types.map((type) => ({ type, group: groupId, value: null }))
+}
+
+function appendTombstones(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
+  appendShareChange(context, groupId, shareGroupTombstones(groupId), {
     answers: [groupAnswer(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...refusalOf(errorCode) }))],
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) next.emit({ type: 'group-deleted', group: groupId, cause: 'request' })

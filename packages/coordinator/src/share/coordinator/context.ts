@@ -1,4 +1,5 @@
 import type { BrokerConfigValues } from '@gregor/config'
+import type { RelocationInput } from '../../relocation/inputs.ts'
 import type { Effect, Now, RequestId } from '../../runtime/core.ts'
 import type { VersionedMap } from '../../runtime/versioned-map.ts'
 import type { SavedState, SharePartitionKey, StateChange, StateOutcome, StateSummary } from '../share-states.ts'
@@ -32,6 +33,7 @@ export type ShareInput =
   | Call<'read-summary', StateSummary>
   | Call<'delete', StateOutcome>
   | { readonly type: 'topics-deleted' }
+  | RelocationInput<ShareStateRecord>
   /** The answer is the offset below which no record is needed, if there is a new one. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
   /** The log has committed the snapshots of the step before. */
@@ -61,6 +63,8 @@ export interface ShareShard extends ShareCoreOptions {
   readonly states: VersionedMap<string, StoredState>
   /** States whose snapshot the log has refused in this round. They go on with updates. */
   readonly oversized: Set<string>
+  /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another. */
+  deletedStates: VersionedMap<string, true> | undefined
   round: number
   /** Where the next round prunes. */
   mark: Mark | undefined

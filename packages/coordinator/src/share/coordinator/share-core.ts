@@ -1,4 +1,5 @@
 import { unreachable } from '@gregor/base'
+import type { RelocationCoreOptions } from '../../relocation/inputs.ts'
 import type { Now, ShardCore } from '../../runtime/core.ts'
 import { UndoLog } from '../../runtime/undo-log.ts'
 import { VersionedMap } from '../../runtime/versioned-map.ts'
@@ -7,6 +8,7 @@ import { deleteState, initialize, read, readSummary, write } from './calls.ts'
 import type { ShareCoreOptions, ShareEffect, ShareInput, ShareShard } from './context.ts'
 import { beginPruning, pruneOn, removeOrphans } from './pruning.ts'
 import type { ShareStateRecord } from './record-codec.ts'
+import { adoptState, listMisplacedStates, releaseState } from './relocate.ts'
 import { fromSnapshot, withUpdate } from './stored-state.ts'
 
 /** The share coordinator of one partition of __share_group_state (KIP-932). */
@@ -15,13 +17,14 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
   readonly #shard: ShareShard
   #replayedCount = 0
 
-  constructor({ settings, partitionExists }: ShareCoreOptions) {
+  constructor({ settings, partitionExists, mayAdopt = false }: ShareCoreOptions & RelocationCoreOptions) {
     const states: ShareShard['states'] = new VersionedMap(this.undoLog)
     this.#shard = {
       settings,
       partitionExists,
       states,
       oversized: new Set(),
+      deletedStates: mayAdopt ? new VersionedMap(this.undoLog) : undefined,
       round: 0,
       mark: undefined,
       hasObsolete: false
@@ -36,7 +39,10 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
     const { states, round } = this.#shard
     const name = shareKeyName(record.key)
     this.#replayedCount++
-    if (record.type === 'tombstone') return states.delete(name)
+    if (record.type === 'tombstone') {
+      this.#shard.deletedStates?.set(name, true)
+      return states.delete(name)
+    }
     if (record.type === 'snapshot') return states.set(name, fromSnapshot(record.key, record.value, round))
     // A pruned log may begin with updates whose snapshot is gone. A later snapshot has what they say.
     const state = states.get(name)
@@ -67,6 +73,15 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
         return beginPruning(context, input)
       case 'prune-on':
         return pruneOn(context, input.pruning)
+      case 'list-misplaced':
+        return listMisplacedStates(context, input)
+      case 'adopt':
+        return adoptState(context, input)
+      case 'release':
+        return releaseState(context, input)
+      case 'relocation-done':
+        this.#shard.deletedStates = undefined
+        return []
       default:
         return unreachable(input)
     }

@@ -1,0 +1,86 @@
+// A group's own partition: adds what Kafka left of the group in another partition. Whatever happened here is newer.
+import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
+import { committedAnswer, type RequestId } from '../runtime/core.ts'
+import { union } from './consumer/assignment.ts'
+import type { GroupContext } from './context.ts'
+import { groupExists, groupTypeOf } from './groups.ts'
+import type { GroupRecord } from './records.ts'
+import { forgetTopics, NO_STATES, topicsWithState, withNames } from './share/state-partitions.ts'
+import type { Superseded, View } from './superseded.ts'
+
+/** With 4 KiB of metadata in each offset, these still fit into a batch. */
+const RECORDS_PER_APPEND_MAX = 100
+
+type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
+
+interface Adopting {
+  readonly context: GroupContext
+  readonly superseded: Superseded
+  readonly misplaced: Misplaced<GroupRecord>
+}
+
+export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
+  const { context, misplaced, superseded } = adopting
+  const missing = missingRecords(adopting, 'newest')
+  // Writing an offset would discard the newer one of an open transaction. If that is aborted, a later round writes it.
+  const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
+  const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
+  const isAwaited = isUndecided || records.length < missing.length
+  if (records.length === 0) {
+    const isComplete = missing.length === 0 && missingRecords(adopting, 'committed').length === 0
+    return context.respond(requestId, { wasCopied: false, isComplete, isSuperseded: false, isAwaited })
+  }
+  const answer = committedAnswer<Adoption | number>(requestId, { ...COPIED, isAwaited }, (errorCode) => errorCode)
+  for (let start = 0; start < records.length; start += RECORDS_PER_APPEND_MAX) {
+    const end = start + RECORDS_PER_APPEND_MAX
+    context.append(records.slice(start, end), { answers: end < records.length ? [] : [answer] })
+  }
+}
+
+function missingRecords(adopting: Adopting, view: View): GroupRecord[] {
+  const { context, misplaced, superseded } = adopting
+  const group = misplaced.key
+  if (superseded.hasGroup(group, view)) return []
+  const exists = groupExists(context.state, group)
+  const isShareGroup = groupTypeOf(context.state, group) === 'share'
+  return misplaced.records.flatMap((record): GroupRecord[] => {
+    switch (record.type) {
+      case 'offset':
+        return !isShareGroup && isOffsetMissing(adopting, record, view) ? [record] : []
+      case 'share-states':
+        return exists && !isShareGroup ? [] : missingShareStates(adopting, record, view)
+      case 'share-group':
+      case 'share-target-epoch':
+        return exists ? [] : [record]
+      default:
+        return exists || superseded.hasGroupRecord(group, view) ? [] : [record]
+    }
+  })
+}
+
+function isOffsetMissing({ context, superseded }: Adopting, { key, value }: OffsetRecord, view: View): boolean {
+  if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
+  const { offsets } = context.state
+  const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
+  // An older offset here is an earlier copy: one of Kafka's transactions has committed since.
+  return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
+}
+
+/** Adds the topics in which the share group never had a state here. Otherwise it would reset their progress. */
+function missingShareStates(
+  { context: { state, cluster }, superseded }: Adopting,
+  { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,
+  view: View
+): GroupRecord[] {
+  const isObsolete = (topicId: string): boolean =>
+    superseded.hasShareTopic(group, topicId, view) || cluster.topics.nameOf(topicId) === undefined
+  const added = { ...forgetTopics(value!, isObsolete), deleting: NO_STATES.deleting }
+  if (topicsWithState(added).size === 0) return []
+  const own = state.shareGroups.get(group)?.states ?? NO_STATES
+  const states = {
+    initializing: union(own.initializing, added.initializing),
+    initialized: union(own.initialized, added.initialized),
+    deleting: own.deleting
+  }
+  return [{ type: 'share-states', group, value: withNames(states, cluster.topics) }]
+}

@@ -1,0 +1,69 @@
+import type { UndoLog } from '../runtime/undo-log.ts'
+import { VersionedMap } from '../runtime/versioned-map.ts'
+import type { OffsetStore } from './offsets/offset-store.ts'
+import type { GroupRecord, OffsetKey } from './records.ts'
+import { topicsWithState } from './share/state-partitions.ts'
+
+/** The newest records, or only the committed ones. */
+export type View = 'newest' | 'committed'
+
+/** What the log of a partition has deleted or replaced. Older state from another partition must not bring it back. */
+export class Superseded {
+  readonly #facts: VersionedMap<string, true>
+  readonly #offsets: OffsetStore
+  /** The group whose offset was deleted last, if only tombstones have followed. */
+  #deletingGroup: string | undefined
+
+  constructor(undoLog: UndoLog, offsets: OffsetStore) {
+    this.#facts = new VersionedMap(undoLog)
+    this.#offsets = offsets
+  }
+
+  /** Gets each record before it is applied. */
+  note(record: GroupRecord): void {
+    if (record.value !== null) this.#deletingGroup = undefined
+    if (record.type === 'share-states' && record.value !== null) {
+      for (const topicId of topicsWithState(record.value)) this.#add(`topic ${topicId} ${record.group}`)
+    }
+    if (record.value !== null) return
+    if (record.type === 'offset') {
+      this.#deletingGroup = record.key.group
+      this.#add(offsetFact(record.key))
+    } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
+    else if (record.type === 'group' || record.type === 'consumer-group') {
+      // A tombstone without those of offsets is a change of the group's type, or the expiry of a group that never
+      // committed. Neither says that its offsets in Kafka are unwanted.
+      const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
+      this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
+    }
+  }
+
+  /** The group was deleted with all its offsets. */
+  hasGroup(group: string, view: View): boolean {
+    return this.#has(`group ${group}`, view)
+  }
+
+  /** The group's own record was deleted. */
+  hasGroupRecord(group: string, view: View): boolean {
+    return this.#has(`record ${group}`, view)
+  }
+
+  hasOffset(key: OffsetKey, view: View): boolean {
+    return this.#has(offsetFact(key), view)
+  }
+
+  /** The share group has had a state in the topic. */
+  hasShareTopic(group: string, topicId: string, view: View): boolean {
+    return this.#has(`topic ${topicId} ${group}`, view)
+  }
+
+  #add(fact: string): void {
+    if (!this.#facts.has(fact)) this.#facts.set(fact, true)
+  }
+
+  #has(fact: string, view: View): boolean {
+    return view === 'newest' ? this.#facts.has(fact) : this.#facts.committed(fact) === true
+  }
+}
+
+const offsetFact = ({ group, topic, partition }: OffsetKey): string => `offset ${partition} ${topic} ${group}`

@@ -1,0 +1,50 @@
+import type { RequestId } from '../runtime/core.ts'
+
+/** The state of a key that Kafka stored in one partition, while this cluster looks for it in another. */
+export interface Misplaced<Record> {
+  readonly key: string
+  /** The committed state, as records for the key's own partition. */
+  readonly records: readonly Record[]
+  /** The state depends on a transaction that has not ended. */
+  readonly isUndecided: boolean
+  /** The state cannot change any more, so it may be deleted once it is copied. */
+  readonly isFinal: boolean
+}
+
+/** What the key's own partition did with misplaced state. */
+export interface Adoption {
+  /** Whether records were appended and committed. */
+  readonly wasCopied: boolean
+  /** The committed state of the partition needs nothing more from the offered records. */
+  readonly isComplete: boolean
+  /** The partition has newer state of the key, which replaces the misplaced state. */
+  readonly isSuperseded: boolean
+  /** Requests that need the key's final state must wait. */
+  readonly isAwaited: boolean
+}
+
+/** Misplaced state that its own partition no longer needs. */
+export interface Release {
+  readonly key: string
+  readonly isSuperseded: boolean
+}
+
+/** The inputs of a core that relocate state. A number as response is an error code. */
+export type RelocationInput<Record> =
+  | {
+      readonly type: 'list-misplaced'
+      readonly requestId: RequestId<readonly Misplaced<Record>[] | number>
+      readonly isMisplaced: (key: string) => boolean
+    }
+  | { readonly type: 'adopt'; readonly requestId: RequestId<Adoption | number>; readonly misplaced: Misplaced<Record> }
+  | ({ readonly type: 'release'; readonly requestId: RequestId<number> } & Release)
+  /** No state is left to adopt: the core can forget what was deleted. */
+  | { readonly type: 'relocation-done' }
+
+/** Options of a core that may have misplaced state, or adopt some. */
+export interface RelocationCoreOptions {
+  /** The core remembers the tombstones of its partition, so that adopted state does not undo a deletion. */
+  readonly mayAdopt?: boolean
+}
+
+export const COPIED: Adoption = { wasCopied: true, isComplete: false, isSuperseded: false, isAwaited: false }

@@ -1,0 +1,13 @@
+import { partitionFor } from '../runtime/partition-for.ts'
+
+/**
+ * The masked and the absolute value of a negative hash add up to 2^31. So Kafka put all keys of one masked partition into
+ * the same other partition, and the other way round.
+ */
+export const partnerOf = (partition: number, partitionCount: number): number => (2 ** 31 - partition) % partitionCount
+
+/** The partition in which Kafka stores a key, if a cluster with masked hashes looks for it in another. */
+export function misplacedIn(key: string, partitionCount: number): number | undefined {
+  const partition = partitionFor(key, partitionCount, 'kafka')
+  return partition === partitionFor(key, partitionCount, 'masked') ? undefined : partition
+}

@@ -1,0 +1,34 @@
+import type { Release } from './inputs.ts'
+
+/** Asks the leader of a partition to delete released state, and to list the misplaced state that it still has. */
+export interface MisplacedStateRequest {
+  readonly partition: number
+  readonly releases: readonly Release[]
+}
+
+export interface MisplacedStateResponse {
+  readonly errorCode: number
+  readonly leaderEpoch: number
+  readonly entries: readonly {
+    readonly key: string
+    readonly records: readonly { readonly key: Buffer; readonly value: Buffer }[]
+    readonly isUndecided: boolean
+    readonly isFinal: boolean
+  }[]
+  /** More entries follow when these are released. */
+  readonly hasMore: boolean
+}
+
+/** Access to the other partitions of a coordinator's topic. */
+export interface RelocationPorts {
+  /** Whether `gregor migrate` built the directories of this broker. */
+  readonly wasMigrated: boolean
+  /** The leader is negative while there is none. */
+  partition(partition: number): { readonly leader: number; readonly replicas: readonly number[] } | undefined
+  /** Whether the version of a broker relocates state. */
+  canRelocate(broker: number): boolean
+  /** Rejects if the broker does not respond. */
+  ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
+  /** Asks the controller for at least this leader epoch in a partition that this broker leads. May reject. */
+  raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
+}

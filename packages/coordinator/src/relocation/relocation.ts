@@ -1,0 +1,180 @@
+import type { Clock, Logger, Scheduler } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { RecordCodec } from '../runtime/core.ts'
+import type { TopicLayout } from '../runtime/partition-for.ts'
+import type { ShardRequest } from '../runtime/shard.ts'
+import { AdoptionJob } from './adoption-job.ts'
+import type { Misplaced, RelocationInput } from './inputs.ts'
+import { misplacedIn, partnerOf } from './partners.ts'
+import type { MisplacedStateRequest, MisplacedStateResponse, RelocationPorts } from './ports.ts'
+
+/** A response ends with the entry that exceeds this size. */
+const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
+
+export interface RelocationOptions<Record> extends TopicLayout {
+  readonly topic: string
+  /** Without it, nothing is relocated. */
+  readonly relocation?: RelocationPorts | undefined
+  readonly codec: RecordCodec<Record>
+  readonly submit: <Response>(
+    partition: number,
+    request: ShardRequest<RelocationInput<Record>, Response>
+  ) => Promise<Response>
+  readonly inject: (partition: number, input: RelocationInput<Record>) => void
+  /**
+   * The state is that of transactions. Two coordinators must never end the same one, and partitions refuse markers with a
+   * lower coordinator epoch than they have seen for the producer.
+   */
+  readonly writesMarkers?: boolean
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
+/**
+ * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0, where about half of Kafka's keys are
+ * in a partition that gets no requests for them. Each partition copies its keys from its partner, which then deletes them.
+ * Every step can be repeated, so nothing about the progress is stored. In other clusters at that level, the partner has
+ * nothing, and one request ends the work.
+ */
+export class Relocation<Record> {
+  readonly #options: RelocationOptions<Record>
+  readonly #epochs = new Map<number, number>()
+  readonly #jobs = new Map<number, AdoptionJob<Record>>()
+  /** Partitions whose partner had nothing left. Misplaced state never appears later. */
+  readonly #done = new Set<number>()
+
+  constructor(options: RelocationOptions<Record>) {
+    this.#options = options
+  }
+
+  /** A partition is about to be loaded. Returns whether its core may have to adopt state. */
+  begin(partition: number, leaderEpoch: number): boolean {
+    this.end(partition)
+    this.#epochs.set(partition, leaderEpoch)
+    const { relocation: ports, placement, partitionCount } = this.#options
+    if (ports === undefined || placement() === 'kafka' || this.#done.has(partition)) return false
+    const partner = partnerOf(partition, partitionCount())
+    if (partner === partition) return false
+    const job = new AdoptionJob({
+      ...this.#options,
+      ports,
+      partition,
+      partner,
+      leaderEpoch,
+      isAllowed: () => this.#isAllowed(partition, partner),
+      onDone: () => {
+        this.#done.add(partition)
+        this.#jobs.delete(partition)
+      }
+    })
+    this.#jobs.set(partition, job)
+    job.start()
+    return true
+  }
+
+  /** This broker no longer leads a partition. */
+  end(partition: number): void {
+    this.#jobs.get(partition)?.stop()
+    this.#jobs.delete(partition)
+  }
+
+  close(): void {
+    for (const partition of this.#jobs.keys()) this.end(partition)
+  }
+
+  onMetadata(): void {
+    for (const job of this.#jobs.values()) job.onMetadata()
+  }
+
+  /** Whether a partition may still get state that it has not seen yet. */
+  get isLoading(): boolean {
+    return [...this.#jobs.values()].some((job) => job.isLoading)
+  }
+
+  /** Whether requests for a key must wait, because its state may be in the partner partition. */
+  isLoadingKey(partition: number, key: string): boolean {
+    return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
+  }
+
+  /** Whether the partner has state of a key that is not final yet. */
+  awaits(partition: number, key: string): boolean {
+    return this.#jobs.get(partition)?.awaits(key) === true
+  }
+
+  /** Whether a key of a partition belongs to its partner. */
+  isMisplaced(partition: number, key: string): boolean {
+    return this.#misplacedIn(key) === partition
+  }
+
+  /** Whether the partner may have copied the state of a key, so that this partition must not change it. */
+  isOffered(partition: number, key: string): boolean {
+    if (!this.isMisplaced(partition, key)) return false
+    return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
+  }
+
+  /** Serves the request of a partition's partner. */
+  async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
+    const { submit, partitionCount } = this.#options
+    const count = partitionCount()
+    if (count === 0 || !this.#isAllowed(partnerOf(partition, count), partition)) {
+      return refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    }
+    const isMisplaced = (key: string): boolean => this.isMisplaced(partition, key)
+    const errorCodes = await Promise.all(
+      releases
+        .filter(({ key }) => isMisplaced(key))
+        .map(({ key, isSuperseded }) =>
+          submit<number>(partition, {
+            input: (requestId) => ({ type: 'release', requestId, key, isSuperseded }),
+            failure: (errorCode) => errorCode
+          })
+        )
+    )
+    const errorCode = errorCodes.find((code) => code !== ErrorCode.NONE)
+    if (errorCode !== undefined) return refusal(errorCode)
+    const listed = await submit<readonly Misplaced<Record>[] | number>(partition, {
+      input: (requestId) => ({ type: 'list-misplaced', requestId, isMisplaced }),
+      failure: (code) => code
+    })
+    return typeof listed === 'number' ? refusal(listed) : this.#respond(partition, listed)
+  }
+
+  #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
+    const entries: MisplacedStateResponse['entries'][number][] = []
+    let bytes = 0
+    // Final entries come first, because releasing them makes room for the rest.
+    for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
+      if (bytes > RESPONSE_BYTES_MAX) break
+      const records = misplaced.records.map((record) => {
+        const { key, value } = this.#options.codec.encode(record)
+        bytes += key.length + value!.length
+        return { key, value: value! }
+      })
+      entries.push({ ...misplaced, records })
+    }
+    const leaderEpoch = this.#epochs.get(partition)!
+    return { errorCode: ErrorCode.NONE, leaderEpoch, entries, hasMore: entries.length < listed.length }
+  }
+
+  #misplacedIn(key: string): number | undefined {
+    const { placement, partitionCount } = this.#options
+    return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
+  }
+
+  /** An earlier version would abort a transaction that was copied, so no replica that could take over may run one. */
+  #isAllowed(target: number, source: number): boolean {
+    const { relocation: ports, writesMarkers = false } = this.#options
+    const [to, from] = [ports?.partition(target), ports?.partition(source)]
+    if (ports === undefined || to === undefined || from === undefined) return false
+    const brokers = writesMarkers ? [...to.replicas, ...from.replicas] : [from.leader]
+    return brokers.every((broker) => ports.canRelocate(broker))
+  }
+}
+
+const refusal = (errorCode: number): MisplacedStateResponse => ({
+  errorCode,
+  leaderEpoch: -1,
+  entries: [],
+  hasMore: false
+})

@@ -1,0 +1,40 @@
+// Moves the state of a share partition from the partition in which Kafka left it to its own partition.
+import { ErrorCode } from '@gregor/protocol'
+import { type Adoption, COPIED } from '../../relocation/inputs.ts'
+import { committedAnswer, type CommittedAnswer } from '../../runtime/core.ts'
+import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
+import type { ShareStateRecord } from './record-codec.ts'
+import { snapshotOf } from './stored-state.ts'
+
+export function listMisplacedStates({ shard, now }: ShareContext, input: InputOf<'list-misplaced'>): ShareEffect[] {
+  const response = [...shard.states.committedEntries()]
+    .filter(([name]) => input.isMisplaced(name))
+    .map(([key, state]) => ({ key, records: [snapshotOf(state, now.wallMs)], isUndecided: false, isFinal: true }))
+  return [{ type: 'respond', request: input.requestId, response }]
+}
+
+/** Copies a state unless this partition has created or deleted one since. */
+export function adoptState({ shard }: ShareContext, { requestId, misplaced }: InputOf<'adopt'>): ShareEffect[] {
+  const { states, deletedStates } = shard
+  const { key } = misplaced
+  const snapshot = misplaced.records[0]!
+  if (!states.has(key) && deletedStates?.has(key) !== true && shard.partitionExists(snapshot.key)) {
+    const answer = committedAnswer<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
+    return [append(shard, snapshot, answer)]
+  }
+  const isComplete = states.committed(key) !== undefined || deletedStates?.committed(key) === true
+  const response: Adoption = { wasCopied: false, isComplete, isSuperseded: false, isAwaited: false }
+  return [{ type: 'respond', request: requestId, response }]
+}
+
+export function releaseState({ shard }: ShareContext, { requestId, key }: InputOf<'release'>): ShareEffect[] {
+  const state = shard.states.committed(key)
+  if (state === undefined) return [{ type: 'respond', request: requestId, response: ErrorCode.NONE }]
+  const answer = committedAnswer(requestId, ErrorCode.NONE, (errorCode) => errorCode)
+  return [append(shard, { type: 'tombstone', key: state.origin.key }, answer)]
+}
+
+function append(shard: ShareShard, record: ShareStateRecord, answer: CommittedAnswer): ShareEffect {
+  shard.hasObsolete = true
+  return { type: 'append', records: [record], completion: { answers: [answer] } }
+}

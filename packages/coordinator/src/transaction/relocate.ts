@@ -1,0 +1,62 @@
+// Moves a transactional id from the partition in which Kafka left it to its own partition.
+import { ErrorCode } from '@gregor/protocol'
+import { type Adoption, COPIED, type Misplaced, type RelocationInput } from '../relocation/inputs.ts'
+import { committedAnswer } from '../runtime/core.ts'
+import type { TransactionContext } from './context.ts'
+import { armExpiry, armTimeouts } from './deadlines.ts'
+import { prepareFencingAbort } from './end-transaction.ts'
+import { NONE } from './metadata.ts'
+import type { TransactionRecord } from './record-codec.ts'
+import { isPrepared, TransactionState } from './states.ts'
+
+type InputOf<Type> = Extract<RelocationInput<TransactionRecord>, { readonly type: Type }>
+
+export function listMisplacedIds(context: TransactionContext, input: InputOf<'list-misplaced'>): void {
+  const listed: Misplaced<TransactionRecord>[] = []
+  for (const [transactionalId, value] of context.state.transactions.entries()) {
+    if (!input.isMisplaced(transactionalId)) continue
+    const isFinal = isAtRest(context, transactionalId)
+    const records = isFinal ? [{ transactionalId, value }] : []
+    listed.push({ key: transactionalId, records, isUndecided: !isFinal, isFinal })
+  }
+  context.respond(input.requestId, listed)
+}
+
+/** A transaction that has begun to end is completed here first. */
+function isAtRest({ state: { transactions, ending } }: TransactionContext, transactionalId: string): boolean {
+  const transaction = transactions.get(transactionalId)
+  if (transaction === undefined || transaction !== transactions.committed(transactionalId)) return false
+  return !isPrepared(transaction.state) && !ending.has(transactionalId)
+}
+
+/** Copies an id that this partition has never had, so that its producer can continue, also with an open transaction. */
+export function adoptId(context: TransactionContext, { requestId, misplaced }: InputOf<'adopt'>): void {
+  const { transactions, deletedIds } = context.state
+  const { key, isUndecided } = misplaced
+  const value = misplaced.records[0]?.value ?? undefined
+  const isKnown = transactions.has(key) || deletedIds?.has(key) === true
+  if (isKnown || value === undefined) {
+    const own = transactions.committed(key)
+    return context.respond(requestId, {
+      wasCopied: false,
+      isComplete: own !== undefined || deletedIds?.committed(key) === true,
+      // With the same producer id, this partition has continued from an earlier copy.
+      isSuperseded: own?.producerId !== value?.producerId,
+      isAwaited: isUndecided && !isKnown
+    })
+  }
+  context.append(key, value, { answers: [committedAnswer<Adoption | number>(requestId, COPIED, (code) => code)] })
+  if (value.state === TransactionState.ongoing) armTimeouts(context)
+  armExpiry(context)
+}
+
+/** Deletes an id. If a new instance of its producer has started, its open transaction is aborted first. */
+export function releaseId(context: TransactionContext, { requestId, key, isSuperseded }: InputOf<'release'>): void {
+  if (!isAtRest(context, key)) return context.respond(requestId, ErrorCode.NONE)
+  const transaction = context.state.transactions.get(key)!
+  const answers = [committedAnswer(requestId, ErrorCode.NONE, (code) => code)]
+  if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { answers })
+  // No producer continues with this record, so it needs no further producer id.
+  const cause = 'a new instance of the producer'
+  prepareFencingAbort(context, key, { transaction, freshProducerId: NONE, cause, answers })
+}

@@ -1,0 +1,37 @@
+import { BrokerEpoch, BrokerId, LeaderEpoch } from '@gregor/base'
+import type { ControllerClient } from '@gregor/controller'
+import type { RelocationPorts } from '@gregor/coordinator'
+import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metadata'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import type { BrokerRequests } from './broker-requests.ts'
+
+/** Longer than a coordinator waits for the appends that a request causes. */
+const deadlineMs = 35_000
+
+/** Lets the coordinators of an internal topic move state that a migration left in the wrong partition. */
+export function relocationPorts(options: {
+  readonly topic: string
+  readonly image: MetadataImage
+  readonly brokers: BrokerRequests
+  readonly controller: Pick<ControllerClient, 'alterPartition'>
+  readonly wasMigrated: boolean
+}): RelocationPorts {
+  const { topic, image, brokers, controller, wasMigrated } = options
+  const partitionAt = (index: number) => image.topicByName(topic)?.partitions[index]
+  return {
+    wasMigrated,
+    partition: partitionAt,
+    canRelocate: (broker) => levelsOf(image.brokers.get(BrokerId(broker))?.features, coordinatorVersion).maxLevel > 0,
+    ask: (broker, request) => brokers.askMisplacedState(BrokerId(broker), { topic, ...request }, deadlineMs),
+    async raiseLeaderEpoch(index, wanted) {
+      const current = partitionAt(index)
+      if (current === undefined) return
+      const { topicId, partition, leaderEpoch, partitionEpoch } = current
+      // An earlier controller ignores the wanted epoch, and finds the ISR unchanged.
+      const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
+      const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
+      const [outcome] = await controller.alterPartition([change])
+      if (outcome!.errorCode !== ErrorCode.NONE) throw new Error(errorInfo(outcome!.errorCode).name)
+    }
+  }
+}
