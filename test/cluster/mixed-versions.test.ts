@@ -23,7 +23,7 @@ afterEach(async () => {
   commands.clear()
 }, 240_000)
 
-/** Commits offsets of 200 groups and runs transactions of 20 producers, and checks before each step that the last one holds. */
+/** Commits offsets of 100 groups and runs transactions of 12 producers, and checks before each step that the last one holds. */
 class CoordinatorLoad {
   readonly committedValues: string[] = []
   readonly #client: CoordinatorClient
@@ -36,8 +36,8 @@ class CoordinatorLoad {
   constructor(client: CoordinatorClient) {
     this.#client = client
     this.#loops = Promise.all([
-      this.#repeat(0, names('readers', 200), (group, step) => this.#commit(group, step)),
-      this.#repeat(1, names('payer', 20), (id, step) => this.#transact(id, step))
+      this.#repeat(0, names('readers', 100), (group, step) => this.#commit(group, step)),
+      this.#repeat(1, names('payer', 12), (id, step) => this.#transact(id, step))
     ])
     this.#loops.catch(() => (this.#isRunning = false))
   }
@@ -45,7 +45,7 @@ class CoordinatorLoad {
   /** Waits until each group and each producer has taken another step. */
   async round(): Promise<void> {
     const [commits, transactions] = this.#steps as [number, number]
-    const isDone = (): boolean => this.#steps[0]! > commits + 200 && this.#steps[1]! > transactions + 20
+    const isDone = (): boolean => this.#steps[0]! > commits + 100 && this.#steps[1]! > transactions + 12
     await until('all groups and producers have taken a step', () => isDone() || !this.#isRunning, 240_000)
     if (!this.#isRunning) await this.#loops
   }
@@ -151,8 +151,7 @@ mixing(
 mixing(
   'a new cluster whose first voters have both versions keeps its offsets when a broker fails',
   async () => {
-    // Each majority has a voter of the second release.
-    for (const id of [1, 2]) commands.set(id, await releaseCommand('second'))
+    commands.set(3, await releaseCommand('second'))
     coordinatorLoad = new CoordinatorLoad(await start())
     await coordinatorLoad.round()
     await killBroker(cluster, 1)

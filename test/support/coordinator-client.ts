@@ -82,6 +82,8 @@ const alsoRetried: ReadonlySet<number> = new Set([
 export class CoordinatorClient {
   readonly topic: string
   readonly #transport: Transport
+  /** The broker that last served a target. */
+  readonly #brokers = new Map<string, number>()
 
   constructor(transport: Transport, topic: string) {
     this.#transport = transport
@@ -95,9 +97,13 @@ export class CoordinatorClient {
     version: number,
     message: RequestInput
   ): Promise<Response> {
+    const name = JSON.stringify(target, ['broker', 'group', 'transactionalId'])
     let problem = 'no response'
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const broker = await this.#find(target, this.#transport.brokers[attempt % this.#transport.brokers.length]!)
+      const { brokers } = this.#transport
+      const known = attempt === 0 ? this.#brokers.get(name) : undefined
+      const broker = known ?? (await this.#find(target, brokers[attempt % brokers.length]!))
+      this.#brokers.set(name, broker)
       const response = broker > 0 ? await this.#transport.send(broker, api, version, message) : undefined
       if (response !== undefined) {
         const errorCode = firstError(response)
@@ -105,9 +111,9 @@ export class CoordinatorClient {
         problem = errorInfo(errorCode).name
         if (!errorInfo(errorCode).retriable && !alsoRetried.has(errorCode)) break
       }
-      await this.#transport.pause(RETRY_MS)
+      if (known === undefined) await this.#transport.pause(RETRY_MS)
     }
-    throw new Error(`${api.name} for ${JSON.stringify(target)} failed: ${problem}`)
+    throw new Error(`${api.name} for ${name} failed: ${problem}`)
   }
 
   async createTopic(numPartitions: number): Promise<void> {
@@ -183,7 +189,7 @@ export class CoordinatorClient {
       v3AndBelowTopics: [{ name: this.topic, partitions: [0] }]
     })
     const records = buildRecordBatch({
-      records: [{ key: null, value: Buffer.from(value), timestamp: 1 }],
+      records: [{ key: null, value: Buffer.from(value), timestamp: -1 }],
       producerId,
       producerEpoch,
       baseSequence: producer.sequence++,

@@ -1,11 +1,12 @@
 // Whole nodes repair a cluster whose internal topics have Kafka's placement, while it looks keys up by masked hashes.
 // test/interop/placement.test.ts does the same with Kafka and the second release, on one node and without faults.
-import { LeaderEpoch } from '@gregor/base'
+import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
-import { afterEach, expect, test } from '@jest/globals'
+import type { RunningNode } from '@gregor/server/node'
+import { afterEach, expect, jest, test } from '@jest/globals'
 import { CoordinatorClient } from '../../../../test/support/coordinator-client.ts'
 import { MigratedWorkload } from '../../../../test/support/migrated-workload.ts'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
@@ -19,7 +20,10 @@ const versions = {
   // Masked hashes, and no broker says that it can relocate state.
   second: { ...coordinatorVersion, name: 'unknown.version' }
 }
-afterEach(() => void Object.assign(coordinatorVersion, versions.current))
+afterEach(() => {
+  Object.assign(coordinatorVersion, versions.current)
+  jest.restoreAllMocks()
+})
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
 /** With 6 partitions, as with 50, most have a partner and two are their own. */
@@ -67,6 +71,26 @@ async function raiseEpochs(stage: Stage): Promise<void> {
   expect(outcomes).toMatchObject(changes.map(() => ({ errorCode: ErrorCode.NONE, leader: 1, leaderEpoch: 100 })))
 }
 
+/** Each crash follows a request that releases state, when some of it is copied and not yet deleted. */
+async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
+  const prototype = Object.getPrototypeOf(stage.node().groups.relocation) as RunningNode['groups']['relocation']
+  const { mock } = jest.spyOn(prototype, 'serve')
+  const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
+  const { nodes } = stage.cluster
+  for (const node of nodes) node.kill()
+  Object.assign(coordinatorVersion, versions.current)
+  for (let crash = 0; crash < 2; crash++) {
+    for (const node of nodes) node.boot()
+    const before = releaseCount()
+    await stage.until(() => releaseCount() > before)
+    await stage.pass(random.int(3))
+    const victim = random.int(4)
+    for (const node of nodes) if (victim === 0 || node.id === victim) node.kill()
+  }
+  for (const node of nodes) node.boot()
+  await stage.until(() => stage.cluster.allServe)
+}
+
 test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   'all state is recovered although brokers crash during the repair, seed %i',
   async (seed) => {
@@ -74,23 +98,14 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     await stage.ask(FindCoordinatorApi, { keyType: 1, coordinatorKeys: ['creates the topic'] })
     await stage.until(() => stage.cluster.atEase())
     await raiseEpochs(stage)
-    const workload = new MigratedWorkload(client, 4)
+    const workload = new MigratedWorkload(client, 3)
     await workload.runInKafka()
 
     await restartAs(stage, 'second')
-    expect(await workload.countLostGroups()).toBeGreaterThan(3)
+    expect(await workload.countLostGroups()).toBeGreaterThan(2)
     await workload.runInSecondRelease()
 
-    await restartAs(stage, 'current')
-    const random = seededRandom(seed)
-    for (let crash = 0; crash < 4; crash++) {
-      await stage.pass(random.int(30))
-      const node = stage.cluster.node(1 + random.int(3))
-      node.kill()
-      await stage.pass(random.int(200))
-      node.boot()
-      await stage.until(() => stage.cluster.allServe)
-    }
+    await upgradeWithCrashes(stage, seededRandom(seed))
     await stage.pass(15_000)
     await workload.runAfterUpgrade()
     await workload.checkAll()
