@@ -26,8 +26,8 @@ export interface Hindrance {
 }
 
 /**
- * The levels with which a new cluster begins: it has no earlier version to go back to. Voters tell what they support when they
- * look for each other. One that has not told it yet, and turns out to be older, is refused like any node that joins later.
+ * The levels with which a new cluster begins: it has no earlier version to go back to. The first voters learn what each of them
+ * supports when they look for each other.
  */
 export function foundingLevels(
   { memberFeatures }: ControllerState,

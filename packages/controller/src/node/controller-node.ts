@@ -365,6 +365,10 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
+      // A new cluster must know the version of each first voter, also of one that has not called this node yet.
+      onFeatures: (member, features) => {
+        if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
+      },
       onReadmitted,
       onMember
     })

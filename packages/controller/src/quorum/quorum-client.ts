@@ -21,6 +21,8 @@ export interface QuorumClientOptions {
   /** The address of this node for the others. */
   readonly address: () => { readonly host: string; readonly port: number }
   readonly book: AddressBook
+  /** A node has answered, with the features that it supports. */
+  readonly onFeatures?: (nodeId: BrokerId, features: string) => void
   readonly logger: Logger
   /** The index of the last recovery of the quorum that this node has applied. Default: there was none. */
   readonly recoveryIndex?: () => number
@@ -152,6 +154,7 @@ export class QuorumClient {
     if (answer?.quorumState === undefined || answer.quorumState.nodeId === this.#options.nodeId) return undefined
     const state = { ...stateOf(answer.quorumState), leads: answer.leaderId === answer.quorumState.nodeId }
     answers.set(state.nodeId, state)
+    this.#options.onFeatures?.(state.nodeId, answer.quorumState.features)
     this.#options.onHeard?.(state)
     if (answer.leaderId >= 0) this.#leader = BrokerId(answer.leaderId)
     for (const member of [...state.firstVoters, ...state.members]) this.#options.book.learn(member)

@@ -8,7 +8,13 @@ import {
   type Metrics,
   type Scheduler
 } from '@gregor/base'
-import { encodeMetadataBatch, type MetadataStore, type QuorumMember, recoveryIndex } from '@gregor/metadata'
+import {
+  encodeMetadataBatch,
+  type MetadataStore,
+  type QuorumMember,
+  recoveryIndex,
+  supportedFeatures
+} from '@gregor/metadata'
 import {
   anyNode,
   type PeerAddress,
@@ -50,6 +56,8 @@ export interface QuorumMembershipOptions {
   readonly onReadmitted: () => Promise<void>
   /** The folder has a metadata log from now on. Raft starts when this is recorded. */
   readonly onMember: () => Promise<void>
+  /** Another node has answered, with the features that it supports. */
+  readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -131,6 +139,7 @@ export class QuorumMembership {
       nodeId: this.#options.nodeId,
       empty: this.#origin === undefined && this.#lost === undefined,
       directoryId,
+      features: supportedFeatures,
       firstVoters: this.#origin?.firstVoters ?? [],
       members: members.map((member) => ({ ...member, voter: voters.includes(member.nodeId) })),
       founders: this.#founders.map((founder) => founder.nodeId),

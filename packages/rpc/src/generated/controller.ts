@@ -1889,6 +1889,8 @@ export interface QuorumStateResponse {
   readonly appliedMetadata: AppliedMetadata | undefined
   /** As in the request. */
   readonly recoveryIndex: number
+  /** The features that this node supports. Empty in earlier versions, which name them only when they call. */
+  readonly features: string
 }
 export interface QuorumStateResponseInput {
   readonly empty?: boolean | undefined
@@ -1900,6 +1902,7 @@ export interface QuorumStateResponseInput {
   readonly kafkaMetadata?: KafkaMetadataInput | undefined
   readonly appliedMetadata?: AppliedMetadataInput | undefined
   readonly recoveryIndex?: number | undefined
+  readonly features?: string | undefined
 }
 function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   let size = 0
@@ -1912,6 +1915,7 @@ function sizeQuorumStateResponse(message: QuorumStateResponseInput): number {
   if (message.kafkaMetadata !== undefined) size += 1 + sizeNested(sizeKafkaMetadata(message.kafkaMetadata))
   if (message.appliedMetadata !== undefined) size += 1 + sizeNested(sizeAppliedMetadata(message.appliedMetadata))
   if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) size += 1 + sizeSint64(message.recoveryIndex)
+  if (message.features !== undefined && message.features !== '') size += 2 + sizeString(message.features)
   return size
 }
 function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: WireWriter): void {
@@ -1947,6 +1951,9 @@ function writeQuorumStateResponse(message: QuorumStateResponseInput, writer: Wir
   if (message.recoveryIndex !== undefined && message.recoveryIndex !== 0) {
     writer.uint32(72).sint64(message.recoveryIndex)
   }
+  if (message.features !== undefined && message.features !== '') {
+    writer.uint32(162).string(message.features)
+  }
 }
 function readQuorumStateResponse(reader: Reader, end: number): QuorumStateResponse {
   let empty = false
@@ -1958,6 +1965,7 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
   let kafkaMetadata: KafkaMetadata | undefined
   let appliedMetadata: AppliedMetadata | undefined
   let recoveryIndex = 0
+  let features = ''
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1991,12 +1999,15 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
       case 72:
         recoveryIndex = readSint64(reader)
         break
+      case 162:
+        features = reader.string()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { empty, directoryId, firstVoters, members, nodeId, founders, kafkaMetadata, appliedMetadata, recoveryIndex }
+  return { empty, directoryId, firstVoters, members, nodeId, founders, kafkaMetadata, appliedMetadata, recoveryIndex, features }
 }
 export const QuorumStateResponse: Codec<QuorumStateResponse, QuorumStateResponseInput> = codec({ size: sizeQuorumStateResponse, write: writeQuorumStateResponse, read: readQuorumStateResponse })
 
