@@ -10,6 +10,7 @@ import { ScramUsers } from './authentication/scram-users.ts'
 import { TokenLogins } from './authentication/token-logins.ts'
 import { ConnectionQuota } from './network/connection-quota.ts'
 import { ListenerQuota } from './network/listener-quota.ts'
+import { ClientRedirects } from './requests/client-redirects.ts'
 import { Dispatcher } from './requests/dispatcher.ts'
 import type { Authorizer } from './access/authorizer.ts'
 import { createAuthorizer, guarded } from './access/guard.ts'
@@ -135,7 +136,8 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   const open = guarded(unguarded, authorizer, accessPorts)
   const forClients = options.interceptRequests?.(open, options.ports.metadata.image) ?? open
   const requestMetrics = new RequestMetrics(metrics)
-  const dispatcher = new Dispatcher({ registry: forClients, metrics: requestMetrics, log, clock, scheduler, quotas })
+  const dispatching = { registry: forClients, metrics: requestMetrics, log, clock, scheduler, quotas }
+  const dispatcher = new Dispatcher({ ...dispatching, redirects: new ClientRedirects(options.ports) })
   const backlogKey = 'socket.listen.backlog.size'
   const backlog = explicit.has(backlogKey) ? values[backlogKey] : backlogByDefault
   const isSasl = options.listeners.some(({ sasl }) => sasl !== undefined)
@@ -184,7 +186,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
     stop,
     shares,
     inside: () => ({
-      dispatcher,
+      dispatcher: new Dispatcher(dispatching),
       ownDispatcher: new Dispatcher({ registry: unguarded, metrics: requestMetrics, log, clock, scheduler }),
       authorizer,
       audit,

@@ -128,6 +128,8 @@ export interface BrokerLifecycle {
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
+  /** Since when the controller has owed this broker a response (monotonic time); undefined = it does not. */
+  readonly unansweredSinceMs: number | undefined
   /** The node's `appliedIndex` has advanced: the controller may be waiting for that. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void

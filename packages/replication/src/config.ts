@@ -25,8 +25,11 @@ export interface ReplicationLimits {
   /**
    * Pushes of one partition that are not acknowledged yet, at most: what is appended meanwhile goes together with the
    * next one, so that the groups grow with the load. With two, writing much at a time cost a tenth more processor time.
+   * A distant follower gets more, see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
+  /** One more push may be unacknowledged for each so many milliseconds of the round trip. These pushes are this far apart. */
+  readonly pushSpacingMs: number
   /**
    * Pushes of one turn travel together in messages of this size at most. Larger ones go in parts, so that the follower hears of
    * its leader while they are on their way …
@@ -59,6 +62,7 @@ export interface ReplicationLimits {
 export const defaultReplicationLimits: ReplicationLimits = {
   streamsWindowBytes: 33_554_432,
   pushesAheadMax: 1,
+  pushSpacingMs: 5,
   messageBytesMax: 1_048_576,
   wholePushBytesMax: defaultPeerLimits.messageBytesMax - 1024,
   catchUpReadsMax: 4,

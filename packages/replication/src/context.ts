@@ -2,9 +2,10 @@ import type { Clock, Gates, Logger, Scheduler } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { FailureDetector } from '@gregor/rpc'
 import type { ReplicationConfig, ReplicationLimits } from './config.ts'
+import type { FollowerContacts } from './core/follower-contacts.ts'
 import type { BrokerDirectory } from './core/leader-state.ts'
 import type { ReplicationMeters } from './metrics/replication-metrics.ts'
-import type { OwnRegistration } from './ports.ts'
+import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
@@ -27,6 +28,10 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
+  /** The same, but only followers in `contacts` count as active: others could not keep up if they joined an ISR. */
+  readonly connectedBrokers: BrokerDirectory
+  readonly contacts: FollowerContacts
+  readonly controller: ControllerContact
   /** Lets this broker read one large batch at a time from the files of a log dir for its followers. */
   readonly largeReads: Gates<string>
   readonly throttles: ReplicationThrottles

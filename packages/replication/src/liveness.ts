@@ -3,6 +3,8 @@ import type { FailureDetector } from '@gregor/rpc'
 
 export interface LivenessOptions {
   readonly peer: BrokerId
+  /** What the peer is on this stream. Two brokers have at most one stream for each role. */
+  readonly peerRole: 'leader' | 'follower'
   readonly detector: FailureDetector
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -32,9 +34,9 @@ export class Liveness {
   }
 
   heard(): void {
-    const { clock, detector, peer } = this.#options
+    const { clock, detector, peer, peerRole } = this.#options
     const nowMs = clock.monotonicMs()
-    detector.heard(peer, { gapMs: nowMs - this.#heardMs, nowMs })
+    detector.heard(peer, { gapMs: nowMs - this.#heardMs, nowMs, channel: peerRole })
     this.#heardMs = nowMs
   }
 
@@ -72,10 +74,10 @@ export class Liveness {
   }
 
   #giveUpIfSilent(): void {
-    const { clock, peer, detector, onSilence } = this.#options
+    const { clock, peer, peerRole, detector, onSilence } = this.#options
     const nowMs = clock.monotonicMs()
     if (this.#stopped || !this.#isSilent(nowMs)) return
-    detector.gaveUp(peer, this.#heardMs)
+    detector.gaveUp(peer, this.#heardMs, peerRole)
     onSilence(nowMs - this.#heardMs)
   }
 }

@@ -24,8 +24,10 @@ import type { AlterPartitionManager } from './isr/alter-partition-manager.ts'
 import type { IsrChecks } from './isr/isr-checks.ts'
 import { HandOver } from './isr/hand-over.ts'
 import { IsrUpdate } from './isr/isr-update.ts'
+import { isolationOf, lostAmong } from './isr/lost-followers.ts'
+import { StepDown } from './isr/step-down.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
-import type { AppendEntry, AppendRequest, LeadershipEvent } from './types.ts'
+import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
 /** Pushes a led partition to one follower. */
 export interface FollowerSession {
@@ -120,6 +122,7 @@ export class Partition {
   deletions: OffsetWaits | undefined
   readonly fetches = new SparseSet<FetchWatcher>()
   #handingOver: HandOver | undefined
+  #stepDown: StepDown | undefined
 
   constructor(
     ports: PartitionPorts,
@@ -189,6 +192,7 @@ export class Partition {
     context.logger.debug({ ...fields, highWatermark: log.highWatermark }, 'Leading')
     if (this.hasLaggards) isrChecks.watchLaggards(this)
     this.advanceHighWatermark()
+    this.watchAbsentFollowers()
     onLeadership({ ...this.identity, leading: true, leaderEpoch })
   }
 
@@ -251,6 +255,7 @@ export class Partition {
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader appends', { partition: this.name })
+    if (this.#hasAbsentFollowers(leader)) this.#ports.isrChecks.checkSoon(this)
     const lacking = request.acks === -1 ? this.explainMinIsr() : undefined
     if (lacking !== undefined) return err({ code: ErrorCode.NOT_ENOUGH_REPLICAS, message: lacking })
     leader.beforeAppend(this.#position())
@@ -386,10 +391,19 @@ export class Partition {
     this.advanceHighWatermark()
   }
 
-  /** A follower has flushed more, or its log start has moved. */
-  followerProgressed(follower: BrokerId): void {
+  /** A follower has flushed more, or its log start has moved. `pushMs`: how long it takes to acknowledge a push. */
+  followerProgressed(follower: BrokerId, pushMs = 0): void {
     this.advanceHighWatermark()
-    if (this.leader?.mayWantToJoin(follower) === true) this.maybeExpandIsr()
+    const { leader } = this
+    if (leader?.mayWantToJoin(follower) !== true) return
+    this.maybeExpandIsr()
+    const { context, isrChecks } = this.#ports
+    const waitMsMax = context.config['replica.lag.time.max.ms'] / 4
+    const lag = { pushMs, waitMsMax, nowMs: context.clock.monotonicMs() }
+    if (!leader.awaitJoin(follower, lag, context.connectedBrokers)) return
+    isrChecks.checkSoon(this)
+    // Its rate is no longer limited.
+    this.sessions.get(follower)?.wake()
   }
 
   /** A follower that has no room holds up the others until it leaves the ISR. */
@@ -438,7 +452,53 @@ export class Partition {
     const nowMs = clock.monotonicMs()
     const isLacking =
       leader.isUnderMinIsr(minInsyncReplicas) || leader.isOutOfReach(minInsyncReplicas, nowMs, limits.reachGraceMs)
-    return isLacking ? explainMinIsr(leader, { where: this.name, minInsyncReplicas, nowMs }) : undefined
+    if (isLacking) return explainMinIsr(leader, { where: this.name, minInsyncReplicas, nowMs })
+    if (this.isolation === undefined) return undefined
+    const lost = lostAmong(this.#ports.context, leader, leader.isr.maximal)
+    return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller answers that could remove them`
+  }
+
+  /** As leader: whether another broker may lead by now, without this one knowing. */
+  get isolation(): Isolation | undefined {
+    return isolationOf(this.#ports.context, this)
+  }
+
+  /** Keeps reviewing the ISR while records wait for a follower that is not connected. An idle partition keeps its ISR. */
+  watchAbsentFollowers(): void {
+    const { leader, log } = this
+    if (leader === undefined || log === undefined || log.highWatermark === log.logEndOffset) return
+    if (this.#hasAbsentFollowers(leader)) this.#ports.isrChecks.checkSoon(this)
+  }
+
+  #hasAbsentFollowers(leader: LeaderState): boolean {
+    const { contacts, self } = this.#ports.context
+    for (const broker of leader.isr.maximal) if (broker !== self.brokerId && !contacts.has(broker)) return true
+    return false
+  }
+
+  reviewIsr(): void {
+    const { leader } = this
+    if (leader === undefined) return
+    if (leader.expireJoins(this.#position().nowMs)) this.#ports.isrChecks.checkSoon(this)
+    this.advanceHighWatermark()
+    // A request that was just answered may have ended the leadership.
+    if (leader !== this.leader) return
+    this.#continueWithoutLost(leader)
+    this.maybeShrinkIsr()
+    this.maybeExpandIsr()
+    if (this.isolation !== undefined) this.committed.stall()
+    this.watchAbsentFollowers()
+  }
+
+  /** Asks the controller to remove followers that this leader cannot reach, or to let one of them lead if too few would remain. */
+  #continueWithoutLost(leader: LeaderState): void {
+    const { context, alterPartition } = this.#ports
+    const lost = lostAmong(context, leader, leader.isr.current)
+    const minInsyncReplicas = this.settings['min.insync.replicas']
+    this.#submit(leader, leader.proposeRemoval(lost, minInsyncReplicas, context.brokers, this.#self()))
+    if (!leader.isOutnumbered(lost, minInsyncReplicas) || this.isolation !== undefined) return
+    this.#stepDown ??= new StepDown(context, this)
+    if (this.#stepDown.begin()) alterPartition.submit(this.#stepDown)
   }
 
   get hasLaggards(): boolean {
@@ -457,6 +517,7 @@ export class Partition {
     if (this.hasLaggards) this.#ports.isrChecks.watchLaggards(this)
     this.advanceHighWatermark()
     this.maybeExpandIsr()
+    this.watchAbsentFollowers()
   }
 
   /** Asks the controller to remove followers from the ISR that have been behind for too long. */
@@ -475,8 +536,8 @@ export class Partition {
     const { leader } = this
     if (leader === undefined) return
     const { highWatermark, savedStartOffset: logStartOffset } = this.openLog
-    const { brokers } = this.#ports.context
-    this.#submit(leader, leader.proposeExpand({ highWatermark, logStartOffset }, brokers, this.#self()))
+    const { connectedBrokers } = this.#ports.context
+    this.#submit(leader, leader.proposeExpand({ highWatermark, logStartOffset }, connectedBrokers, this.#self()))
   }
 
   /** The proposal stays until the controller or the metadata decides. */

@@ -16,6 +16,14 @@ export interface IsrAuthority {
   alterPartition(changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
 }
 
+/** Whether the active controller answers this broker. */
+export interface ControllerContact {
+  /** Since when a heartbeat or registration has been without a response (monotonic time); undefined = none is. */
+  silentSinceMs(): number | undefined
+  /** Sends a heartbeat now. */
+  probe(): void
+}
+
 /**
  * Checks the records of a client's batch and recompresses it (protocol `prepareBatch`) without blocking the event loop. Rejects
  * when the failure is not due to the batch, which can then be sent again.

@@ -14,16 +14,25 @@ import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { FailureDetector, PeerIdentity } from '@gregor/rpc'
 import { defaultReplicationLimits, type ReplicationConfig, type ReplicationLimits } from './config.ts'
 import { brokerDirectory, type ReplicationContext } from './context.ts'
+import { FollowerContacts } from './core/follower-contacts.ts'
 import { FollowerStreams } from './follower/follower-streams.ts'
 import { HostedPartitions } from './hosted-partitions.ts'
 import { AlterPartitionManager } from './isr/alter-partition-manager.ts'
+import { IsolationWatch } from './isr/isolation-watch.ts'
 import { IsrChecks } from './isr/isr-checks.ts'
 import { LeaderStreams } from './leader/leader-streams.ts'
 import { MetadataApplier } from './lifecycle/metadata-applier.ts'
 import { PartitionLifecycle } from './lifecycle/partition-lifecycle.ts'
 import { keepGauges } from './metrics/replica-gauges.ts'
 import { createMeters } from './metrics/replication-metrics.ts'
-import type { IsrAuthority, LeadStream, OpenFollowStream, OwnRegistration, PrepareBatch } from './ports.ts'
+import type {
+  ControllerContact,
+  IsrAuthority,
+  LeadStream,
+  OpenFollowStream,
+  OwnRegistration,
+  PrepareBatch
+} from './ports.ts'
 import { Appender } from './requests/append.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import { RecordDeleter } from './requests/delete-records.ts'
@@ -33,7 +42,15 @@ import { readCopies } from './requests/read-copies.ts'
 import { scan, type ScanTurns } from './requests/scan.ts'
 import { Timeouts } from './scheduling/timeouts.ts'
 import { type ReplicationRates, ReplicationThrottles } from './throttle/replication-throttles.ts'
-import type { AppendEntry, FetchEntry, FetchOutcome, LeadershipEvent, LedPartition, Replicas } from './types.ts'
+import type {
+  AppendEntry,
+  FetchEntry,
+  FetchOutcome,
+  Isolation,
+  LeadershipEvent,
+  LedPartition,
+  Replicas
+} from './types.ts'
 
 /** What replication needs of the rest of the broker. */
 export interface ReplicaManagerOptions {
@@ -44,6 +61,7 @@ export interface ReplicaManagerOptions {
   /** A topic's settings by the metadata of now; asked again when configs change. */
   readonly topicSettings: (topic: string) => LogConfig
   readonly isrAuthority: IsrAuthority
+  readonly controller: ControllerContact
   readonly openFollowStream: OpenFollowStream
   readonly prepareBatch: PrepareBatch
   /** Undefined = this broker has no tier. */
@@ -64,6 +82,7 @@ export interface ReplicaManagerOptions {
 
 /** All partitions of one broker: gives them their roles as the metadata says, and has requests served. */
 export class ReplicaManager implements Replicas {
+  readonly #isolation: IsolationWatch
   readonly #partitions: HostedPartitions
   readonly #alterPartition: AlterPartitionManager
   readonly #isrChecks: IsrChecks
@@ -92,8 +111,14 @@ export class ReplicaManager implements Replicas {
     const partitions = new HostedPartitions(context.self.brokerId, context.image)
     const alterPartition = new AlterPartitionManager(context, options.isrAuthority)
     const isrChecks = new IsrChecks(context)
-    const leaderStreams = new LeaderStreams({ context, partitions, reportPeerDown })
-    const followerStreams = new FollowerStreams({ context, open: options.openFollowStream, onBroken: reportPeerDown })
+    const isolation = new IsolationWatch(context, partitions)
+    const leaderStreams = new LeaderStreams({ context, partitions, isolation, reportPeerDown })
+    const followerStreams = new FollowerStreams({
+      context,
+      isolation,
+      open: options.openFollowStream,
+      onBroken: reportPeerDown
+    })
     const lifecycle = new PartitionLifecycle({
       context,
       partitions,
@@ -108,6 +133,7 @@ export class ReplicaManager implements Replicas {
       },
       onSettled
     })
+    this.#isolation = isolation
     this.#partitions = partitions
     this.#throttles = context.throttles
     this.#alterPartition = alterPartition
@@ -193,6 +219,10 @@ export class ReplicaManager implements Replicas {
     return scan(this.#partitions, { topicId, partition }, onRecords, this.#scanTurns)
   }
 
+  isolation(): Isolation | undefined {
+    return this.#isolation.current
+  }
+
   onLeadership(listener: (event: LeadershipEvent) => void): void {
     this.#listeners.push(listener)
   }
@@ -217,6 +247,8 @@ export class ReplicaManager implements Replicas {
 
 function contextOf(options: ReplicaManagerOptions): ReplicationContext {
   const { self, image, detector, clock, scheduler, logger, metrics, config, limits } = options
+  const brokers = brokerDirectory(image)
+  const contacts = new FollowerContacts()
   return {
     self,
     image,
@@ -229,7 +261,10 @@ function contextOf(options: ReplicaManagerOptions): ReplicationContext {
     coldRecordsOf: options.coldRecordsOf,
     tierRemainsOf: options.tierRemainsOf,
     meters: createMeters(metrics),
-    brokers: brokerDirectory(image),
+    brokers,
+    connectedBrokers: { ...brokers, isActive: (broker) => contacts.has(broker) && brokers.isActive(broker) },
+    contacts,
+    controller: options.controller,
     largeReads: new Gates(1),
     throttles: new ReplicationThrottles(clock, scheduler, config)
   }

@@ -158,6 +158,13 @@ export interface EpochEndOutcome {
 }
 
 /**
+ * Why a leader may have been replaced without knowing. It has lost the controller and a replica that could lead. 'cut-off':
+ * messages are dropped on the way, so the others probably run. 'alone': connections were reset or closed, so the others have
+ * probably ended, but a firewall or proxy may also do that.
+ */
+export type Isolation = 'cut-off' | 'alone'
+
+/**
  * All partitions that this broker hosts, as the Kafka handlers and the coordinators use them. A request has one callback,
  * not a promise for each partition. Outcomes are in the order of the entries.
  */
@@ -202,6 +209,8 @@ export interface Replicas {
    * whole batches in order. Rejects when the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
+  /** Whether this broker, or a leader that it follows, may have been replaced without knowing. Cheap enough for every request. */
+  isolation(): Isolation | undefined
   /** Calls the listener when this broker has become, or is no longer, the leader of a partition. */
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }

@@ -46,6 +46,7 @@ function watch(loop: Loop): {
   const detector = new FailureDetector()
   const liveness = new Liveness({
     peer: BrokerId(2),
+    peerRole: 'follower',
     detector,
     clock: loop,
     scheduler: loop,

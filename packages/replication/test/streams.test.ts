@@ -269,6 +269,8 @@ describe('a stream', () => {
         }
       ],
       unfollow: [],
+      echoes: false,
+      echoMicros: 0,
       brokerEpoch: 0,
       heartbeat: false,
       takesParts: false,
@@ -288,7 +290,7 @@ describe('leader and follower learn of a leadership in any order', () => {
     cluster.deliverMetadata(cluster.node(3))
     while (cluster.time.deferred.length > 0) cluster.time.runDeferred(0)
     cluster.link(3, 2).deliverToLeader()
-    expect(cluster.link(3, 2).pending).toBe(0)
+    expect(cluster.link(3, 2).follower.inbox).toMatchObject([{ heartbeat: true, push: [] }])
     await cluster.settle()
     const appended = cluster.append(2, ['a'])
     await cluster.settle()

@@ -12,21 +12,28 @@ const slownessMax = 10
 const memoryMs = 30_000
 /** A longer silence is that of a stopped process, and says nothing about how slow the peer is. */
 const gapMsMax = 10_000
+/** A gap of this length is taken for an outage, unless it begins within this time after another gap. */
+const outageMs = 3_000
 
 /**
  * Tells how slow peers are, so that a slow peer is not taken for a dead one: timeouts for signs of life are multiplied by
  * `slowness`. It learns from the gaps between signs of life, including silences after which a peer was wrongly given up, and
  * from timers of this process. When these are late, this machine is busy, and messages of peers may be waiting to be read.
+ * One gap or late timer at most doubles the timeouts, so that an outage does not slow the next failover.
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** A peer that sends regularly was heard from, `gapMs` after the last time. */
-  heard(peer: BrokerId, { gapMs, nowMs }: { readonly gapMs: number; readonly nowMs: number }): void {
+  /** A peer that sends regularly was heard from, `gapMs` after the last time on this channel. */
+  heard(
+    peer: BrokerId,
+    { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
+  ): void {
     const known = this.#peer(peer)
-    const gap = known.silentSinceMs === undefined ? gapMs : nowMs - known.silentSinceMs
-    known.silentSinceMs = undefined
+    const silentSinceMs = known.silentSinceMs.get(channel)
+    const gap = silentSinceMs === undefined ? gapMs : nowMs - silentSinceMs
+    if (silentSinceMs !== undefined) known.silentSinceMs.delete(channel)
     known.heardMs = nowMs
     if (gap > usualGapMs && gap < gapMsMax) known.gaps.note(gap, nowMs)
   }
@@ -40,9 +47,13 @@ export class FailureDetector {
     return (this.#peers.get(peer)?.answeredMs ?? -Infinity) > sinceMs
   }
 
-  /** The peer was given up because of its silence. */
-  gaveUp(peer: BrokerId, silentSinceMs: number): void {
-    this.#peer(peer).silentSinceMs ??= silentSinceMs
+  /**
+   * The peer was given up because of its silence on a channel. Only that channel ends the silence: while one is cut and another
+   * works, each new attempt would otherwise count as one more gap.
+   */
+  gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
+    const { silentSinceMs } = this.#peer(peer)
+    if (!silentSinceMs.has(channel)) silentSinceMs.set(channel, sinceMs)
   }
 
   /** The peer has registered with this epoch: what was learned about an earlier process with its id is forgotten. */
@@ -53,7 +64,8 @@ export class FailureDetector {
 
   /** A timer of this process fired this late. */
   delayed(delayMs: number): void {
-    this.#delayMs += (Math.min(delayMs, gapMsMax) - this.#delayMs) / delaysAveraged
+    const averageMs = this.#delayMs + (Math.min(delayMs, gapMsMax) - this.#delayMs) / delaysAveraged
+    this.#delayMs = Math.min(averageMs, 2 * this.#delayMs + doublingDelayMs)
   }
 
   /** How many times longer than usual the peer may be silent: 1 … `slownessMax`. */
@@ -82,7 +94,7 @@ interface Peer {
   readonly epoch: BrokerEpoch | undefined
   heardMs: number
   answeredMs: number
-  silentSinceMs: number | undefined
+  readonly silentSinceMs: Map<string, number>
   readonly gaps: LongestGap
 }
 
@@ -91,20 +103,27 @@ function unknownPeer(): Peer {
     epoch: undefined,
     heardMs: -Infinity,
     answeredMs: -Infinity,
-    silentSinceMs: undefined,
+    silentSinceMs: new Map(),
     gaps: new LongestGap()
   }
 }
 
-/** The longest gap in the last `memoryMs` to twice that time. */
+/** The longest gap in the last `memoryMs` to twice that time. Each counts as at most twice the longest one before it. */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
+  /** The latest gap: when it ended, how long the peer had been punctual before it, and the longest gap at its start. */
+  #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {
-    this.#age(nowMs)
-    this.#now = Math.max(this.#now, gapMs)
+    const longestMs = this.longest(nowMs)
+    // Each channel to the peer reports the same gap.
+    const isNew = nowMs - gapMs / 2 > this.#latest.endMs
+    if (isNew) this.#latest = { endMs: nowMs, punctualMs: nowMs - gapMs - this.#latest.endMs, longestMs }
+    const isOutage = gapMs >= outageMs && this.#latest.punctualMs >= outageMs
+    const limitMs = 2 * Math.max(usualGapMs, isOutage ? 0 : this.#latest.longestMs)
+    this.#now = Math.max(this.#now, Math.min(gapMs, limitMs))
   }
 
   longest(nowMs: number): number {

@@ -17,6 +17,7 @@ describe('how long a peer may be silent', () => {
 
   test('longer when its signs came late, and as ever when they have been punctual for a minute', () => {
     const detector = new FailureDetector()
+    detector.heard(peer, { gapMs: 450, nowMs: 100 })
     detector.heard(peer, { gapMs: 900, nowMs: 1_000 })
     expect(detector.slowness(peer, 1_000)).toBe(3)
     expect(detector.slowness(other, 1_000)).toBe(1)
@@ -38,7 +39,37 @@ describe('how long a peer may be silent', () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 2_500 })
-    expect(detector.slowness(peer, 2_500)).toBe(5)
+    expect(detector.slowness(peer, 2_500)).toBe(2)
+  })
+
+  test('doubles at most with each gap, however many channels report it', () => {
+    const detector = new FailureDetector()
+    const slowness = [10_000, 13_000, 16_000, 19_000].map((nowMs) => {
+      for (const lateMs of [0, 150, 900]) detector.heard(peer, { gapMs: 2_000 + lateMs, nowMs: nowMs + lateMs })
+      return detector.slowness(peer, nowMs + 900)
+    })
+    expect(slowness).toEqual([2, 4, 8, 2_900 / 300])
+  })
+
+  test('doubles only once for outages between which the peer was punctual', () => {
+    const detector = new FailureDetector()
+    for (const nowMs of [10_000, 25_000, 40_000]) detector.heard(peer, { gapMs: 9_000, nowMs })
+    expect(detector.slowness(peer, 40_000)).toBe(2)
+  })
+
+  test('doubles at most when this process was stopped once', () => {
+    const detector = new FailureDetector()
+    detector.delayed(9_000)
+    expect(detector.slowness(peer, 0)).toBe(2)
+  })
+
+  test('does not grow while one channel is cut and another one works', () => {
+    const detector = new FailureDetector()
+    for (let nowMs = 1_000; nowMs < 9_000; nowMs += 1_000) {
+      detector.gaveUp(peer, nowMs - 800, 'leader')
+      detector.heard(peer, { gapMs: 200, nowMs, channel: 'follower' })
+    }
+    expect(detector.slowness(peer, 9_000)).toBe(1)
   })
 
   test('as long as ever when its silence was that of a process which stood still, or another one has its place', () => {
@@ -49,7 +80,7 @@ describe('how long a peer may be silent', () => {
     detector.registered(other, BrokerEpoch(7))
     detector.heard(other, { gapMs: 1_500, nowMs: 21_000 })
     detector.registered(other, BrokerEpoch(7))
-    expect(detector.slowness(other, 21_000)).toBe(5)
+    expect(detector.slowness(other, 21_000)).toBe(2)
     detector.registered(other, BrokerEpoch(8))
     expect(detector.slowness(other, 21_000)).toBe(1)
   })

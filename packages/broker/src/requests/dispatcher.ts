@@ -17,6 +17,7 @@ import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { ApiRegistry, ServedApi } from './api-registry.ts'
 import type { Failure } from './handler.ts'
 import { CloseConnection, type ClientConnection, type RequestContext } from './request-context.ts'
+import type { ClientRedirects } from './client-redirects.ts'
 import type { RequestMetrics } from './request-metrics.ts'
 import { RequestTimes } from './request-times.ts'
 
@@ -56,6 +57,7 @@ export class Dispatcher implements RequestServer {
   private readonly clock: Clock
   private readonly turns: InTurns<() => void>
   private readonly quotas: ClientQuotas | undefined
+  private readonly redirects: ClientRedirects | undefined
 
   constructor(options: {
     registry: ApiRegistry
@@ -65,12 +67,15 @@ export class Dispatcher implements RequestServer {
     scheduler: Scheduler
     /** Default: nobody is limited. */
     quotas?: ClientQuotas
+    /** Default: no connection is closed because the broker is isolated. */
+    redirects?: ClientRedirects
   }) {
     this.registry = options.registry
     this.metrics = options.metrics
     this.log = options.log
     this.clock = options.clock
     this.quotas = options.quotas
+    this.redirects = options.redirects
     this.turns = new InTurns(options, (begin) => begin())
   }
 
@@ -139,6 +144,7 @@ export class Dispatcher implements RequestServer {
   private run(call: Call): ResponseFrame | Promise<ResponseFrame> {
     const { api, handler } = call.served
     const { times } = call
+    this.redirects?.check(api.key, call.origin.connection)
     times.startedMs = this.clock.monotonicMs()
     const request = decode(call)
     const context = contextOf(call)

@@ -35,6 +35,7 @@ interface WaitingFetch {
 
 /** Logs in memory, of partitions that this broker leads unless a test says otherwise. */
 export class FakeReplicas implements Replicas {
+  readonly isolation: Replicas['isolation'] = () => undefined
   private readonly scheduler: Scheduler | undefined
   private readonly logs = new Map<string, FakeLog>()
   readonly refusals = new Map<string, { readonly errorCode: number; readonly leaderHint?: LeaderHint }>()

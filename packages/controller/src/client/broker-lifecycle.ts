@@ -65,6 +65,7 @@ export class BrokerSession implements BrokerLifecycle {
   #refuse!: (error: Error) => void
   #epoch: BrokerEpoch = BrokerEpoch(-1)
   #fenced = true
+  unansweredSinceMs: number | undefined
   readonly #skew = new ClockSkew()
   #session: Session | undefined
   #controller: BrokerId = NO_BROKER
@@ -140,6 +141,7 @@ export class BrokerSession implements BrokerLifecycle {
   #connect(): void {
     if (this.#stopped || this.#session !== undefined) return
     this.#timer?.cancel()
+    this.unansweredSinceMs ??= this.#options.clock.monotonicMs()
     const { leader, linkTo, describe } = this.#options
     const link = leader.leader === NO_BROKER ? undefined : linkTo(leader.leader)
     if (link === undefined) return this.#retry()
@@ -186,6 +188,7 @@ export class BrokerSession implements BrokerLifecycle {
   }
 
   #heard({ fenced, mayShutDown, wallMs }: HeartbeatReply): void {
+    this.unansweredSinceMs = undefined
     this.#compareClocks(wallMs)
     if (fenced && !this.#fenced) this.#options.logger.warn({ epoch: this.#epoch }, 'this broker is fenced')
     this.#fenced = fenced
@@ -226,6 +229,7 @@ export class BrokerSession implements BrokerLifecycle {
     const mayReport = this.#reportedOn !== this.#session && applied >= this.#epoch
     const logEnds = mayReport ? this.#options.awaitedLogEnds?.(applied) : undefined
     if (logEnds !== undefined) this.#reportedOn = this.#session
+    this.unansweredSinceMs ??= clock.monotonicMs()
     this.#skew.asked(clock.monotonicMs())
     this.#session.send({
       heartbeat: {

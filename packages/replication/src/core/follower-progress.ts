@@ -1,4 +1,5 @@
 import { BrokerEpoch, Offset } from '@gregor/base'
+import { JoinWait } from './join-wait.ts'
 
 /** Where the leader's log ended at some time. */
 interface EndMark {
@@ -30,6 +31,10 @@ export class FollowerProgress {
   attached = false
   /** Since when no session has pushed to it; meaningless while one does. */
   detachedMs: number
+  /** Since when it has been a follower in this leadership. */
+  readonly expectedMs: number
+  /** Created when it first catches up: most followers never have to. */
+  #joinWait: JoinWait | undefined
   /** The latest time at which it had everything that the leader had at that time. */
   #caughtUpMs: number
   /** Once the follower is past `endOffset`, it was caught up at `atMs`. With one mark this is noticed at most one round late. */
@@ -38,6 +43,7 @@ export class FollowerProgress {
   constructor(start: { readonly caughtUpMs: number; readonly logEndOffset: Offset; readonly nowMs: number }) {
     this.#caughtUpMs = start.caughtUpMs
     this.detachedMs = start.nowMs
+    this.expectedMs = start.nowMs
     this.#mark = { endOffset: start.logEndOffset, atMs: start.nowMs }
   }
 
@@ -88,6 +94,20 @@ export class FollowerProgress {
   /** The leader is about to append: a follower that has everything so far was caught up until now, however long ago it reported. */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
+  }
+
+  /** It has everything that the leader had this long ago. */
+  lagMs(nowMs: number): number {
+    return nowMs - this.#caughtUpMs
+  }
+
+  get joinWait(): JoinWait {
+    return (this.#joinWait ??= new JoinWait())
+  }
+
+  /** Whether the high watermark waits for it, so that it can join the ISR. */
+  get isJoining(): boolean {
+    return this.#joinWait?.isActive === true
   }
 
   /** Whether it has everything, or had it within `lagTimeMaxMs` (`replica.lag.time.max.ms`) and may catch up. */

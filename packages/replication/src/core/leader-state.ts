@@ -3,6 +3,7 @@ import type { IsrChangeOutcome, IsrMember } from '@gregor/controller'
 import type { DiskRoom } from '@gregor/log'
 import { FollowerProgress } from './follower-progress.ts'
 import { IsrState, type IsrProposal } from './isr-state.ts'
+import type { FollowerLag } from './join-wait.ts'
 
 /** The controller's decision that makes, or keeps, this broker the leader. */
 export interface Leadership {
@@ -45,7 +46,7 @@ export class LeaderState {
   readonly #followers = new Map<BrokerId, FollowerProgress>()
   #replicas: readonly BrokerId[]
   #requiredReplicas: number
-  /** The followers that the high watermark waits for: the maximal ISR without this broker. */
+  /** The followers that the high watermark waits for: the maximal ISR without this broker, and those about to join. */
   #gating: FollowerProgress[] = []
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
@@ -186,6 +187,54 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
+  /** Removes followers from the ISR that the leader cannot reach, if enough replicas remain for writes. */
+  proposeRemoval(
+    lost: readonly BrokerId[],
+    minInsyncReplicas: number,
+    brokers: BrokerDirectory,
+    self: IsrMember
+  ): IsrProposal | undefined {
+    if (this.isr.proposal !== undefined) return undefined
+    const staying = this.isr.current.filter((broker) => !lost.includes(broker))
+    if (staying.length === this.isr.current.length || staying.length < this.neededInSync(minInsyncReplicas)) {
+      return undefined
+    }
+    return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
+  }
+
+  /** Whether the leader has lost all in-sync followers, and these are enough for writes without it. */
+  isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
+    const needed = this.neededInSync(minInsyncReplicas)
+    return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
+  }
+
+  /** Makes the high watermark wait for a follower outside the ISR, if that is close enough. Returns whether the wait began. */
+  awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
+    const follower = this.#followers.get(broker)
+    if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
+    if (!brokers.isActive(broker) || brokers.epochOf(broker) !== follower.brokerEpoch) return false
+    if (!follower.joinWait.begin({ ...lag, lagMs: follower.lagMs(lag.nowMs) })) return false
+    this.#gate()
+    return true
+  }
+
+  /** Ends waits for followers that did not arrive in time. Returns whether any wait is left. */
+  expireJoins(nowMs: number): boolean {
+    for (const follower of this.#gating) if (follower.isJoining) follower.joinWait.expire(nowMs)
+    this.#gate()
+    return this.#gating.some(({ isJoining }) => isJoining)
+  }
+
+  /** Whether the high watermark waits for this follower. */
+  waitsFor(broker: BrokerId): boolean {
+    return this.isr.includes(broker) || this.#followers.get(broker)?.isJoining === true
+  }
+
+  /** The current ISR, as a request to the controller names it. */
+  members(brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
+    return this.#membersOf(this.isr.current, brokers, self)
+  }
+
   /**
    * Adds followers to the ISR that have everything that is, or may be, committed, and nothing that was deleted. The metadata
    * must have the same registration of their brokers.
@@ -271,6 +320,8 @@ export class LeaderState {
       const follower = this.#followers.get(broker)
       invariant(follower !== undefined, 'a member of the ISR is a replica', { broker, replicas: this.#replicas })
       this.#gating.push(follower)
+      if (follower.isJoining) follower.joinWait.end()
     }
+    for (const follower of this.#followers.values()) if (follower.isJoining) this.#gating.push(follower)
   }
 }

@@ -6,6 +6,8 @@ export interface OffsetWait {
   readonly over: boolean
   reached(): void
   lost(): void
+  /** The position will not advance for an unknown time. A wait that has a better place to go may end. */
+  stalled?(): void
 }
 
 interface Item {
@@ -49,6 +51,11 @@ export class OffsetWaits {
     this.#head = 0
     this.#over = 0
     for (const { wait } of lost) if (!wait.over) wait.lost()
+  }
+
+  /** Offers all waits to end, since the position will not advance for an unknown time. */
+  stall(): void {
+    for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }
 
   /** One of the waits has ended otherwise. Keeps the queue in proportion to those that have not. */

@@ -26,6 +26,16 @@ export class PushWindow {
     return this.#sent.length - this.#head
   }
 
+  /** When the oldest push under way was sent. */
+  get oldestSentMs(): number | undefined {
+    return this.#sent[this.#head]?.atMs
+  }
+
+  /** When the newest push under way was sent. */
+  get newestSentMs(): number | undefined {
+    return this.#sent.at(-1)?.atMs
+  }
+
   /** Bytes under way. */
   get bytes(): WindowBytes {
     return { total: this.#total, catchUp: this.#catchUp }

@@ -7,6 +7,7 @@ import type { ReplicationContext } from '../context.ts'
 import { truncationPoint, type Truncation } from '../core/divergence.ts'
 import { isAdding } from '../core/moves.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
+import type { IsolationWatch } from '../isr/isolation-watch.ts'
 import { Liveness } from '../liveness.ts'
 import type { FollowStream, OpenFollowStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
@@ -18,6 +19,7 @@ import { type AfterTier, truncate } from './truncate.ts'
 export interface FollowerStreamHost {
   readonly context: ReplicationContext
   readonly intake: Intake
+  readonly isolation: IsolationWatch
   readonly open: OpenFollowStream
   /** The leader's address in the metadata; undefined while it is not registered. */
   readonly address: () => PeerAddress | undefined
@@ -44,6 +46,10 @@ export class FollowerStream {
   #attempts = 0
   #nextHandle = 1
   #tellBrokerEpoch = false
+  /** The leader's clock minus this one's, by its last message; undefined once that was echoed. */
+  #leaderClockOffsetMs: number | undefined
+  /** The first echo on a stream goes at once, since the leader waits for it. Later ones go with other messages. */
+  #echoPhase: 'none' | 'due' | 'sent' = 'none'
   #closed = false
 
   constructor(host: FollowerStreamHost, leader: BrokerId) {
@@ -139,6 +145,8 @@ export class FollowerStream {
     this.#stream = undefined
     this.#liveness?.stop()
     this.#toUnfollow.length = 0
+    this.#leaderClockOffsetMs = undefined
+    this.#echoPhase = 'none'
   }
 
   #cancelReconnect(): void {
@@ -150,6 +158,7 @@ export class FollowerStream {
     const { clock, scheduler, detector, limits } = this.#host.context
     return new Liveness({
       peer: this.leader,
+      peerRole: 'leader',
       detector,
       clock,
       scheduler,
@@ -157,7 +166,7 @@ export class FollowerStream {
       timeoutMs: limits.streamTimeoutMs,
       sendHeartbeat: () => {
         this.#liveness?.sent()
-        stream.send({ heartbeat: true }, 2)
+        stream.send({ heartbeat: true, echoMicros: this.#takeEcho() }, 2)
       },
       onSilence: (silentMs) => {
         this.#onEnd(stream, { kind: 'broken', message: `silent for ${Math.round(silentMs)} ms` })
@@ -188,11 +197,25 @@ export class FollowerStream {
       this.#toAcknowledge.clear()
       this.#liveness?.sent()
       const bytes = follow.length * 80 + acknowledge.length * 24 + unfollow.length * 4 + 12
-      this.#stream.send({ follow, acknowledge, unfollow, brokerEpoch, takesParts, servesConsumers }, bytes)
+      const echoMicros = this.#takeEcho()
+      this.#stream.send(
+        { follow, acknowledge, unfollow, brokerEpoch, takesParts, servesConsumers, echoes: takesParts, echoMicros },
+        bytes
+      )
     }
   }
 
+  /** The time of the leader's last message, plus the time for which it was held here; 0 = there is none. */
+  #takeEcho(): number {
+    const offsetMs = this.#leaderClockOffsetMs
+    if (offsetMs === undefined) return 0
+    this.#leaderClockOffsetMs = undefined
+    this.#echoPhase = 'sent'
+    return Math.max(1, Math.round((this.#host.context.clock.monotonicMs() + offsetMs) * 1000))
+  }
+
   #hasNews(): boolean {
+    if (this.#echoPhase === 'due') return true
     return this.#tellBrokerEpoch || this.#toAsk.size > 0 || this.#toAcknowledge.size > 0 || this.#toUnfollow.length > 0
   }
 
@@ -200,7 +223,16 @@ export class FollowerStream {
     if (stream !== this.#stream) return
     this.#attempts = 0
     this.#liveness?.heard()
+    if (message.isCutOff) this.#host.isolation.leaderIsCutOff()
+    if (message.sentMicros > 0) this.#noteLeaderTime(message.sentMicros)
     for (const push of message.push) this.#onPush(push)
+  }
+
+  #noteLeaderTime(sentMicros: number): void {
+    this.#leaderClockOffsetMs = sentMicros / 1000 - this.#host.context.clock.monotonicMs()
+    if (this.#echoPhase !== 'none') return
+    this.#echoPhase = 'due'
+    this.#flush.ask()
   }
 
   /** A push is about one partition, and its failure must not affect the others. (B17) */

@@ -6,19 +6,20 @@ export interface CheckedIsr {
   /** Whether a member of the ISR is behind. */
   readonly hasLaggards: boolean
   maybeShrinkIsr(): void
-  maybeExpandIsr(): void
+  /** Does everything that is due: removes, adds and stops waiting for followers. */
+  reviewIsr(): void
 }
 
 /**
- * Checks the ISRs of led partitions by time: those with followers that are behind, and those of which the controller refused a
- * change. One timer serves all partitions of either kind.
+ * Checks the ISRs of led partitions by time: those with followers that are behind, and those that need a review soon. One
+ * timer serves all partitions of either kind.
  */
 export class IsrChecks {
   readonly #context: ReplicationContext
   readonly #lagging = new Set<CheckedIsr>()
-  readonly #refused = new Set<CheckedIsr>()
+  readonly #toReview = new Set<CheckedIsr>()
   #laggingTimer: Timer | undefined
-  #refusedTimer: Timer | undefined
+  #reviewTimer: Timer | undefined
   #closed = false
 
   constructor(context: ReplicationContext) {
@@ -32,24 +33,24 @@ export class IsrChecks {
     this.#laggingTimer ??= this.#startLaggingTimer()
   }
 
-  /** The controller refused a change: a new one may be proposed after a pause. */
+  /** Reviews the ISR after a short pause: the controller refused a change, or writes wait for a follower that may not come. */
   checkSoon(partition: CheckedIsr): void {
     if (this.#closed) return
-    this.#refused.add(partition)
+    this.#toReview.add(partition)
     const { scheduler, limits } = this.#context
-    this.#refusedTimer ??= scheduler.after(limits.isrRetryMs, () => this.#checkRefused())
+    this.#reviewTimer ??= scheduler.after(limits.isrRetryMs, () => this.#review())
   }
 
   /** This broker no longer leads the partition. */
   forget(partition: CheckedIsr): void {
     this.#lagging.delete(partition)
-    this.#refused.delete(partition)
+    this.#toReview.delete(partition)
   }
 
   close(): void {
     this.#closed = true
     this.#laggingTimer?.cancel()
-    this.#refusedTimer?.cancel()
+    this.#reviewTimer?.cancel()
   }
 
   #startLaggingTimer(): Timer {
@@ -65,13 +66,10 @@ export class IsrChecks {
     this.#laggingTimer = this.#lagging.size === 0 ? undefined : this.#startLaggingTimer()
   }
 
-  #checkRefused(): void {
-    this.#refusedTimer = undefined
-    const partitions = [...this.#refused]
-    this.#refused.clear()
-    for (const partition of partitions) {
-      partition.maybeShrinkIsr()
-      partition.maybeExpandIsr()
-    }
+  #review(): void {
+    this.#reviewTimer = undefined
+    const partitions = [...this.#toReview]
+    this.#toReview.clear()
+    for (const partition of partitions) partition.reviewIsr()
   }
 }

@@ -45,7 +45,9 @@ export class CatchUpGate {
       this.#hold(throttle, session)
       return 0
     }
-    return Math.min(most, Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
+    // Small pieces alone would carry less in each round trip than producers write.
+    const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
+    return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }
 
   /** Counts bytes that are about to be read. Returns what to call with the bytes that go. */
@@ -77,11 +79,11 @@ export class CatchUpGate {
     }
   }
 
-  /** `none` for a follower that is in sync (KIP-73). */
+  /** `none` for a follower that is in sync (KIP-73), or about to be. */
   #throttlesOf({ partition }: PushSession): readonly Throttle[] {
     const { throttles, self } = this.#context
     const { leader, settings, index } = partition
-    if (leader === undefined || leader.isr.includes(this.#follower)) return none
+    if (leader === undefined || leader.waitsFor(this.#follower)) return none
     const limits: Throttle[] = []
     // Producers wait for the follower if the partition refuses writes.
     if (!leader.isUnderMinIsr(settings['min.insync.replicas'])) limits.push(throttles.catchUp)

@@ -1,7 +1,10 @@
 import { BrokerEpoch, invariant, Offset, PartitionIndex, TopicId, type BrokerId } from '@gregor/base'
 import type { Acknowledge, FollowerMessage, FollowPartition, PushInput, StreamEnd } from '@gregor/rpc'
 import type { ReplicationContext } from '../context.ts'
+import type { ContactEnd } from '../core/follower-contacts.ts'
+import { RoundTrip } from '../core/round-trip.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
+import type { IsolationWatch } from '../isr/isolation-watch.ts'
 import { Liveness } from '../liveness.ts'
 import type { LeadStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
@@ -14,6 +17,7 @@ import { PushSession } from './push-session.ts'
 export interface LeaderStreamHost {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
+  readonly isolation: IsolationWatch
   /** How many unacknowledged bytes one follower may have. */
   readonly windowBytes: () => number
   /** Called with the follower's first message. False when the follower has registered again since. */
@@ -32,11 +36,18 @@ export class LeaderStream {
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
   readonly #liveness: Liveness
+  readonly #roundTrip = new RoundTrip()
   #brokerEpoch = BrokerEpoch(-1)
   /** Whether the follower takes records in parts. Earlier versions do not. */
   #takesParts = false
   /** Whether consumers may read from the follower. */
   #servesConsumers = false
+  /** Whether the follower returns the times of this broker's messages. Earlier versions do not. */
+  #echoes = false
+  /** When the follower last showed that it hears this broker. */
+  #confirmedMs: number | undefined
+  /** Whether this is, or was, the follower's current stream. */
+  #isIntroduced = false
   #ended = false
 
   constructor(host: LeaderStreamHost, follower: BrokerId, stream: LeadStream) {
@@ -48,6 +59,7 @@ export class LeaderStream {
       host.context,
       {
         follower,
+        roundTripMs: () => this.#roundTrip.ms,
         takesParts: () => this.#takesParts,
         get writable() {
           return stream.writable
@@ -61,18 +73,20 @@ export class LeaderStream {
     )
     this.#liveness = new Liveness({
       peer: follower,
+      peerRole: 'follower',
       detector,
       clock,
       scheduler,
       heartbeatMs: limits.heartbeatMs,
       timeoutMs: limits.streamTimeoutMs,
       sendHeartbeat: () => this.#send(undefined, 2),
-      onSilence: (silentMs) => this.#break(`follower ${follower} has been silent for ${Math.round(silentMs)} ms`)
+      onSilence: (silentMs) =>
+        this.#break(`follower ${follower} has been silent for ${Math.round(silentMs)} ms`, 'silence')
     })
     stream.listen({
       onMessage: (message) => this.#onMessage(message),
       onWritable: () => this.#pusher.pump(),
-      onEnd: (end) => this.#onEnd(end)
+      onEnd: (end) => this.#onEnd(end, end.kind === 'closed' ? 'closed' : 'reset')
     })
   }
 
@@ -97,7 +111,7 @@ export class LeaderStream {
 
   close(): void {
     this.#stream.close()
-    this.#onEnd({ kind: 'closed', message: 'this broker closed the stream' })
+    this.#onEnd({ kind: 'closed', message: 'this broker closed the stream' }, 'closed')
   }
 
   #onMessage(message: FollowerMessage): void {
@@ -110,9 +124,28 @@ export class LeaderStream {
     if (message.takesParts) this.#takesParts = true
     if (this.#brokerEpoch < 0) return this.#break(`follower ${this.follower} did not tell its broker epoch`)
     if (message.brokerEpoch > 0 && !this.#host.introduce(this)) return this.close()
+    this.#isIntroduced = true
+    this.#noteContact(message)
     for (const handle of message.unfollow) this.#unfollow(handle)
     for (const request of message.follow) this.#follow(request)
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
+  }
+
+  /** A follower of an earlier version cannot show that it hears this broker, so any message counts. */
+  #noteContact({ echoes, echoMicros }: FollowerMessage): void {
+    if (echoes && !this.#echoes) {
+      this.#echoes = true
+      this.#send(undefined, 2)
+    }
+    if (this.#echoes && echoMicros === 0) return
+    const { clock, contacts } = this.#host.context
+    const nowMs = clock.monotonicMs()
+    if (this.#echoes) this.#roundTrip.note(nowMs - echoMicros / 1000, nowMs)
+    const isFirst = this.#confirmedMs === undefined
+    this.#confirmedMs = nowMs
+    if (!isFirst) return
+    contacts.confirm(this.follower)
+    for (const { partition } of this.#sessions.values()) partition.followerProgressed(this.follower)
   }
 
   #follow(request: FollowPartition): void {
@@ -189,13 +222,14 @@ export class LeaderStream {
     invariant(leader?.leaderEpoch === session.leaderEpoch, 'a session ends with its leadership', {
       partition: partition.name
     })
-    this.#pusher.acknowledged(session, Offset(flushedOffset))
     const nowMs = this.#host.context.clock.monotonicMs()
+    this.#pusher.acknowledged(session, Offset(flushedOffset), nowMs)
     const follower = leader.follower(this.follower)
     if (follower === undefined) return
     session.isAwaited = acknowledge.awaitsHighWatermark
     const moved = follower.acknowledge(Offset(flushedOffset), partition.openLog.logEndOffset, nowMs)
-    if (follower.acknowledgeLogStart(Offset(logStartOffset)) || moved) partition.followerProgressed(this.follower)
+    if (follower.acknowledgeLogStart(Offset(logStartOffset)) || moved)
+      partition.followerProgressed(this.follower, session.pushMs)
     if (session.isAwaited) session.wakeForHighWatermark()
     follower.lacksRoom = acknowledge.lacksRoom
     if (follower.lacksRoom) partition.followerLacksRoom()
@@ -232,24 +266,30 @@ export class LeaderStream {
     partition.sessions.delete(this.follower)
     if (partition.leader?.leaderEpoch === session.leaderEpoch)
       partition.leader.follower(this.follower)?.detach(this.#host.context.clock.monotonicMs())
+    partition.watchAbsentFollowers()
   }
 
   #send(push: readonly PushInput[] | undefined, bytes: number): void {
     if (this.#ended) return
     this.#liveness.sent()
-    this.#stream.send(push === undefined ? { heartbeat: true } : { push }, bytes)
+    const sentMicros = this.#echoes ? Math.max(1, Math.round(this.#host.context.clock.monotonicMs() * 1000)) : 0
+    const isCutOff = this.#host.isolation.asLeader === 'cut-off'
+    this.#stream.send({ push: push ?? [], heartbeat: push === undefined, sentMicros, isCutOff }, bytes)
   }
 
-  #break(message: string): void {
+  #break(message: string, cause: ContactEnd['cause'] = 'closed'): void {
     if (this.#ended) return
-    this.#onEnd({ kind: 'broken', message })
+    this.#onEnd({ kind: 'broken', message }, cause)
     this.#stream.close()
   }
 
-  #onEnd(end: StreamEnd): void {
+  #onEnd(end: StreamEnd, cause: ContactEnd['cause']): void {
     if (this.#ended) return
     this.#ended = true
     this.#liveness.stop()
+    const { contacts, clock } = this.#host.context
+    if (this.#isIntroduced)
+      contacts.end(this.follower, { confirmedMs: this.#confirmedMs, cause, nowMs: clock.monotonicMs() })
     for (const session of this.#sessions.values()) session.end()
     this.#pusher.close()
     this.#host.onEnd(this, end)

@@ -4,12 +4,14 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeadStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
+import type { IsolationWatch } from '../isr/isolation-watch.ts'
 import { LeaderStream } from './leader-stream.ts'
 import type { StreamLoad } from './pusher.ts'
 
 export interface LeaderStreamsPorts {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
+  readonly isolation: IsolationWatch
   readonly reportPeerDown: (broker: BrokerId) => void
 }
 
@@ -30,11 +32,12 @@ export class LeaderStreams {
       stream.close()
       return
     }
-    const { context, partitions } = this.#ports
+    const { context, partitions, isolation } = this.#ports
     const accepted = new LeaderStream(
       {
         context,
         partitions,
+        isolation,
         windowBytes: () => this.#windowBytes(),
         introduce: (newcomer) => this.#introduce(newcomer),
         onEnd: (ended, end) => this.#onEnd(ended, end)
@@ -88,7 +91,10 @@ export class LeaderStreams {
     const { follower } = stream
     if (this.#byFollower.get(follower) !== stream) return
     this.#byFollower.delete(follower)
-    if (this.#closed || end.kind !== 'broken') return
+    if (this.#closed) return
+    // This broker may be the one that is cut off.
+    this.#ports.context.controller.probe()
+    if (end.kind !== 'broken') return
     this.#ports.context.logger.info({ follower, reason: end.message }, 'The stream of a follower broke')
     this.#ports.reportPeerDown(follower)
   }

@@ -42,6 +42,8 @@ export class PushSession implements FollowerSession {
   /** The follower cannot take what comes next. */
   stuck = false
   ended = false
+  #lastPushMs = 0
+  #previousPushMs = 0
 
   constructor(start: {
     readonly handle: number
@@ -82,6 +84,16 @@ export class PushSession implements FollowerSession {
       this.sentLogStartOffset !== log.logStartOffset ||
       this.sentTierEndOffset !== log.tierEndOffset
     )
+  }
+
+  /** How long the follower takes to acknowledge a push. One slow acknowledgement does not count. */
+  get pushMs(): number {
+    return Math.min(this.#lastPushMs, this.#previousPushMs)
+  }
+
+  notePushTime(pushMs: number): void {
+    this.#previousPushMs = this.#lastPushMs
+    this.#lastPushMs = pushMs
   }
 
   /** Bytes that producers have written meanwhile. They may be sent in addition, or the follower would never catch up. */

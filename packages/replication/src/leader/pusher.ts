@@ -6,6 +6,7 @@ import type { ReplicationContext } from '../context.ts'
 import { isAdding } from '../core/moves.ts'
 import type { WindowBytes } from '../core/push-window.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
+import { isThrottled } from '../throttle/replication-throttles.ts'
 import { CatchUpGate } from './catch-up-gate.ts'
 import { PushParts } from './push-parts.ts'
 import type { PushSession, SessionOwner } from './push-session.ts'
@@ -39,6 +40,8 @@ export interface PusherStream {
   readonly writable: boolean
   /** How many unacknowledged bytes there may be. */
   readonly windowBytes: number
+  /** The network's round trip to the follower; 0 = unknown. */
+  readonly roundTripMs: () => number
   /** Whether the follower takes records in parts. */
   readonly takesParts: () => boolean
   send(pushes: readonly PushInput[], bytes: number): void
@@ -66,9 +69,12 @@ export class Pusher implements SessionOwner {
   readonly #inParts = new Set<PushSession>()
   /** Sessions that have only a new high watermark, which waits for records to be sent with. */
   readonly #lingering = new Set<PushSession>()
+  /** Sessions whose next push would follow the last one too closely. */
+  readonly #spaced = new Set<PushSession>()
   readonly #gate: CatchUpGate
   readonly #pump: DeferredTask
   #lingerArmed = false
+  #spacingArmed = false
   #awaitsOverdue = false
   #windowBytes = 0
   #catchUpBytes = 0
@@ -108,6 +114,7 @@ export class Pusher implements SessionOwner {
     this.#dirty.delete(session)
     this.#catchUpOf(session).sessions.delete(session)
     this.#lingering.delete(session)
+    this.#spaced.delete(session)
     this.#inParts.delete(session)
     this.#underWay.delete(session)
     this.#gate.dropped(session)
@@ -116,10 +123,13 @@ export class Pusher implements SessionOwner {
     this.#onDropped(session)
   }
 
-  acknowledged(session: PushSession, flushedOffset: Offset): void {
+  acknowledged(session: PushSession, flushedOffset: Offset, nowMs: number): void {
+    const { pushes, oldestSentMs = nowMs } = session.window
     this.#release(session.window.acknowledge(flushedOffset))
+    if (session.window.pushes < pushes)
+      session.notePushTime(this.#isPacedByFollower(session) ? 0 : nowMs - oldestSentMs)
     if (session.window.pushes === 0) this.#underWay.delete(session)
-    if (!session.held || session.window.pushes >= this.#context.limits.pushesAheadMax) return
+    if (!session.held || session.window.pushes >= this.#pushesAheadMax(session)) return
     session.held = false
     this.wake(session)
   }
@@ -142,6 +152,7 @@ export class Pusher implements SessionOwner {
     this.#dirty.clear()
     this.#catchingUp.clear()
     this.#lingering.clear()
+    this.#spaced.clear()
     this.#inParts.clear()
     this.#underWay.clear()
     this.#gate.close()
@@ -183,16 +194,51 @@ export class Pusher implements SessionOwner {
     if (session.nextOffset < log.localStartOffset) return this.#reset(session)
     if (session.stuck) return
     if (session.nextOffset === log.logEndOffset) return this.#emit(session.push({}), 0)
-    if (session.window.pushes >= this.#context.limits.pushesAheadMax) {
-      session.held = true
-      return
-    }
+    if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
     const maxBytes = this.#gate.admit(session, this.#readBytesMax)
     if (maxBytes === 0) return
     const read = log.readCached(session.nextOffset, { maxBytes, upTo: log.logEndOffset, minOneBatch: true })
     if (read === undefined) return void this.#catchUpOf(session).sessions.add(session)
     this.#gate.sent(session, read.records.length)
     this.#pushRecords(session, read, false)
+  }
+
+  /**
+   * Whether a session with pushes under way has to wait. Those to a distant follower are spread over the round trip: sent at once,
+   * they would leave later records waiting for the first acknowledgement.
+   */
+  #holds(session: PushSession): boolean {
+    const { clock, scheduler, limits } = this.#context
+    if (session.window.pushes >= this.#pushesAheadMax(session)) {
+      session.held = true
+      return true
+    }
+    const waitMs = session.window.newestSentMs! + limits.pushSpacingMs - clock.monotonicMs()
+    if (waitMs < 1) return false
+    this.#spaced.add(session)
+    if (!this.#spacingArmed) scheduler.after(Math.ceil(waitMs), () => this.#endSpacing())
+    this.#spacingArmed = true
+    return true
+  }
+
+  #endSpacing(): void {
+    this.#spacingArmed = false
+    for (const session of this.#spaced) this.#dirty.add(session)
+    this.#spaced.clear()
+    this.pump()
+  }
+
+  #pushesAheadMax(session: PushSession): number {
+    const { pushesAheadMax, pushSpacingMs } = this.#context.limits
+    const forDistance = Math.floor(this.#stream.roundTripMs() / pushSpacingMs)
+    return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
+  }
+
+  /** A follower keeps to its own throttle by acknowledging late, which works only with few pushes under way (KIP-73). */
+  #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
+    const { follower } = this.#stream
+    const throttled = settings['follower.replication.throttled.replicas']
+    return leader?.waitsFor(follower) === false && isThrottled(throttled, index, follower)
   }
 
   #pushRecords(session: PushSession, { records, nextOffset, release }: HeldRead, catchUp: boolean): void {

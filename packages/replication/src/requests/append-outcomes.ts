@@ -36,8 +36,15 @@ export function refusedAppend(
   }
 }
 
+/** The leader has probably been replaced. Whatever it accepted would be lost, also with acks=1. */
+export function cutOffOutcome({ name }: Partition): AppendOutcome {
+  const message = `This broker is cut off from the controller and from replicas of ${name}: ask another broker for the leader`
+  return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
+}
+
 /** The records were appended, and the brokers or disks that `acks` names did not confirm them in time. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
+  if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined
   if (lacking !== undefined) return refusedAppend(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, lacking)
   const isr = partition.leader?.isr.current ?? []

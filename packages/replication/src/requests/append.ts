@@ -8,7 +8,13 @@ import type { LeaderAppend, Partition } from '../partition.ts'
 import type { PrepareBatch } from '../ports.ts'
 import type { Expiring, Timeouts } from '../scheduling/timeouts.ts'
 import type { AppendOutcome, AppendRequest, Replicas } from '../types.ts'
-import { appendedOutcome, explainNotLeader, refusedAppend, unconfirmedOutcome } from './append-outcomes.ts'
+import {
+  appendedOutcome,
+  cutOffOutcome,
+  explainNotLeader,
+  refusedAppend,
+  unconfirmedOutcome
+} from './append-outcomes.ts'
 import { AppendQueue } from './append-queue.ts'
 
 const forgotten = (): void => {}
@@ -87,6 +93,8 @@ export class Appender {
     const { partition, log } = led
     const { meters } = partition
     if (append.preparedFor === undefined) meters.produceRequests.inc()
+    const isCutOff = append.request.origin === 'client' && partition.isolation === 'cut-off'
+    if (isCutOff) return this.#answerRefused(append, cutOffOutcome(partition))
     const appended = partition.append(append)
     if (!appended.ok) {
       const { rules } = appended.error
@@ -148,12 +156,13 @@ export class Appender {
     const reached = acks === -1 ? log.highWatermark : partition.durableOffset
     if (acks === 0 || reached >= end) return produce.answer(index, appendedOutcome(batch, log))
     const queue = acks === -1 ? partition.committed : partition.flushed
+    const isOfClient = request.origin === 'client'
     const ends = {
       reached: () => appendedOutcome(batch, log),
       lost: () => this.#lost(partition),
       expired: () => unconfirmedOutcome(acks, partition, end)
     }
-    produce.wait(queue, end, new AppendWait({ produce, index, queue, ends }))
+    produce.wait(queue, end, new AppendWait({ produce, index, queue, ends, isOfClient }))
   }
 
   #lost(partition: Partition): AppendOutcome {
@@ -247,13 +256,21 @@ export class AppendWait implements OffsetWait {
   readonly #index: number
   readonly #queue: OffsetWaits
   readonly #ends: AppendEnds
+  readonly #isOfClient: boolean
   over = false
 
-  constructor(start: { produce: DelayedProduce; index: number; queue: OffsetWaits; ends: AppendEnds }) {
+  constructor(start: {
+    produce: DelayedProduce
+    index: number
+    queue: OffsetWaits
+    ends: AppendEnds
+    isOfClient: boolean
+  }) {
     this.#produce = start.produce
     this.#index = start.index
     this.#queue = start.queue
     this.#ends = start.ends
+    this.#isOfClient = start.isOfClient
   }
 
   reached(): void {
@@ -267,6 +284,11 @@ export class AppendWait implements OffsetWait {
   expire(): void {
     this.#end(this.#ends.expired())
     this.#queue.noteOver()
+  }
+
+  /** A producer sends nothing more, and looks for no other leader, while its requests are unanswered. */
+  stalled(): void {
+    if (this.#isOfClient) this.expire()
   }
 
   #end(outcome: AppendOutcome): void {

@@ -47,6 +47,8 @@ export function lookAt(
   const limit = readableEnd(log, readCommitted)
   const bytes = readableBytes(log, entry, limit)
   if (bytes === 0 && role.kind === 'follower' && !found.partition.keepsUp) return answer(askLeader(partitions, found))
+  // Its successor may have more.
+  if (bytes === 0 && found.partition.isolation === 'cut-off') return answer(askLeader(partitions, found))
   return { kind: 'readable', found, limit, bytes }
 }
 

@@ -52,6 +52,57 @@ const position = (end: number, nowMs = 0): { logEndOffset: Offset; nowMs: number
   nowMs
 })
 
+describe('a follower that is about to join', () => {
+  const lag = (nowMs: number, pushMs: number) => ({ nowMs, pushMs, waitMsMax: 7_500 })
+
+  /** Broker 3 is outside the ISR, and has by 10,100 ms what the leader had at 10,000 ms. */
+  function leaderWithLaggard(): LeaderState {
+    const leader = leaderOf([one, two])
+    attach(leader, two, 20)
+    attach(leader, three, 0, { end: 10, nowMs: 10_000 })
+    leader.follower(three)!.acknowledge(Offset(10), Offset(20), 10_100)
+    return leader
+  }
+
+  test('holds the high watermark until it is proposed', () => {
+    const leader = leaderWithLaggard()
+    expect(leader.awaitJoin(three, lag(10_100, 100), allActive)).toBe(true)
+    expect(leader.committedEnd(Offset(20), 2)).toBe(10)
+    expect(leader.proposeExpand(below(15), allActive, self)).toBeUndefined()
+    leader.follower(three)!.acknowledge(Offset(15), Offset(20), 10_150)
+    expect(leader.proposeExpand(below(15), allActive, self)?.isr).toEqual([1, 2, 3])
+    expect(leader.expireJoins(10_150)).toBe(false)
+    expect(leader.committedEnd(Offset(20), 2)).toBe(15)
+  })
+
+  test('holds it for one second at most, and then not for five seconds', () => {
+    const leader = leaderWithLaggard()
+    leader.awaitJoin(three, lag(10_100, 100), allActive)
+    expect(leader.expireJoins(11_099)).toBe(true)
+    expect(leader.expireJoins(11_100)).toBe(false)
+    expect(leader.committedEnd(Offset(20), 2)).toBe(20)
+    leader.follower(three)!.acknowledge(Offset(20), Offset(20), 16_050)
+    expect(leader.awaitJoin(three, lag(16_099, 100), allActive)).toBe(false)
+    expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
+  })
+
+  test('is awaited despite a backlog only after it has stayed within a second for three seconds', () => {
+    const leader = leaderWithLaggard()
+    const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
+      const nowMs = 10_100 + 500 * step
+      leader.follower(three)!.acknowledge(Offset(10 + 10 * step), Offset(20 + 10 * step), nowMs)
+      return leader.awaitJoin(three, lag(nowMs, 5), allActive)
+    })
+    expect(begun).toEqual([false, false, false, false, false, false, true])
+  })
+
+  test('is not awaited if the controller would refuse it', () => {
+    const leader = leaderWithLaggard()
+    expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, isActive: () => false })).toBe(false)
+    expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, epochOf: () => BrokerEpoch(99) })).toBe(false)
+  })
+})
+
 describe('the high watermark', () => {
   test('is the least of what all in-sync replicas, the leader included, have flushed', () => {
     const leader = leaderOf([one, two, three])

@@ -118,6 +118,7 @@ export class SimNode {
       topicSettings: (topic) => this.#world.settings(topic),
       detector: new FailureDetector(),
       isrAuthority: { alterPartition: (changes) => this.#world.alterPartition(this, changes) },
+      controller: { silentSinceMs: () => undefined, probe: () => {} },
       prepareBatch: this.#world.prepareBatch,
       openFollowStream: (leader) => this.#world.openLink(this, leader.nodeId),
       onSettled: () => this.settledAt.push(this.store.appliedIndex),

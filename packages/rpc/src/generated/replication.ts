@@ -17,6 +17,13 @@ export interface FollowerMessage {
   readonly takesParts: boolean
   /** Consumers may read from the follower (KIP-392). Told with the broker epoch. */
   readonly servesConsumers: boolean
+  /** The follower returns the leader's `sent_micros`. Sent with the broker epoch. */
+  readonly echoes: boolean
+  /**
+   * The latest `sent_micros` plus the time since it arrived; 0 = none has arrived since the last message. It gives the
+   * leader the round trip, and shows that its messages arrive.
+   */
+  readonly echoMicros: number
 }
 export interface FollowerMessageInput {
   readonly follow?: readonly FollowPartitionInput[] | undefined
@@ -26,6 +33,8 @@ export interface FollowerMessageInput {
   readonly heartbeat?: boolean | undefined
   readonly takesParts?: boolean | undefined
   readonly servesConsumers?: boolean | undefined
+  readonly echoes?: boolean | undefined
+  readonly echoMicros?: number | undefined
 }
 function sizeFollowerMessage(message: FollowerMessageInput): number {
   let size = 0
@@ -36,6 +45,8 @@ function sizeFollowerMessage(message: FollowerMessageInput): number {
   if (message.heartbeat !== undefined && message.heartbeat !== false) size += 1 + 1
   if (message.takesParts !== undefined && message.takesParts !== false) size += 2 + 1
   if (message.servesConsumers !== undefined && message.servesConsumers !== false) size += 2 + 1
+  if (message.echoes !== undefined && message.echoes !== false) size += 2 + 1
+  if (message.echoMicros !== undefined && message.echoMicros !== 0) size += 2 + sizeSint64(message.echoMicros)
   return size
 }
 function writeFollowerMessage(message: FollowerMessageInput, writer: WireWriter): void {
@@ -63,6 +74,12 @@ function writeFollowerMessage(message: FollowerMessageInput, writer: WireWriter)
   if (message.servesConsumers !== undefined && message.servesConsumers !== false) {
     writer.uint32(168).bool(message.servesConsumers)
   }
+  if (message.echoes !== undefined && message.echoes !== false) {
+    writer.uint32(176).bool(message.echoes)
+  }
+  if (message.echoMicros !== undefined && message.echoMicros !== 0) {
+    writer.uint32(184).sint64(message.echoMicros)
+  }
 }
 function readFollowerMessage(reader: Reader, end: number): FollowerMessage {
   const follow: FollowPartition[] = []
@@ -72,6 +89,8 @@ function readFollowerMessage(reader: Reader, end: number): FollowerMessage {
   let heartbeat = false
   let takesParts = false
   let servesConsumers = false
+  let echoes = false
+  let echoMicros = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -99,12 +118,18 @@ function readFollowerMessage(reader: Reader, end: number): FollowerMessage {
       case 168:
         servesConsumers = reader.bool()
         break
+      case 176:
+        echoes = reader.bool()
+        break
+      case 184:
+        echoMicros = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { follow, acknowledge, unfollow, brokerEpoch, heartbeat, takesParts, servesConsumers }
+  return { follow, acknowledge, unfollow, brokerEpoch, heartbeat, takesParts, servesConsumers, echoes, echoMicros }
 }
 export const FollowerMessage: Codec<FollowerMessage, FollowerMessageInput> = codec({ size: sizeFollowerMessage, write: writeFollowerMessage, read: readFollowerMessage })
 
@@ -337,15 +362,26 @@ export const Acknowledge: Codec<Acknowledge, AcknowledgeInput> = codec({ size: s
 export interface LeaderMessage {
   readonly push: readonly Push[]
   readonly heartbeat: boolean
+  /** The leader's monotonic clock; above 0. Only for followers that echo it. */
+  readonly sentMicros: number
+  /**
+   * The leader is cut off from the controller and from other replicas. A follower that has lost the controller too has
+   * outdated metadata, and sends its clients elsewhere.
+   */
+  readonly isCutOff: boolean
 }
 export interface LeaderMessageInput {
   readonly push?: readonly PushInput[] | undefined
   readonly heartbeat?: boolean | undefined
+  readonly sentMicros?: number | undefined
+  readonly isCutOff?: boolean | undefined
 }
 function sizeLeaderMessage(message: LeaderMessageInput): number {
   let size = 0
   for (const one of message.push ?? []) size += 1 + sizeNested(sizePush(one))
   if (message.heartbeat !== undefined && message.heartbeat !== false) size += 1 + 1
+  if (message.sentMicros !== undefined && message.sentMicros !== 0) size += 2 + sizeSint64(message.sentMicros)
+  if (message.isCutOff !== undefined && message.isCutOff !== false) size += 2 + 1
   return size
 }
 function writeLeaderMessage(message: LeaderMessageInput, writer: WireWriter): void {
@@ -356,10 +392,18 @@ function writeLeaderMessage(message: LeaderMessageInput, writer: WireWriter): vo
   if (message.heartbeat !== undefined && message.heartbeat !== false) {
     writer.uint32(16).bool(message.heartbeat)
   }
+  if (message.sentMicros !== undefined && message.sentMicros !== 0) {
+    writer.uint32(160).sint64(message.sentMicros)
+  }
+  if (message.isCutOff !== undefined && message.isCutOff !== false) {
+    writer.uint32(168).bool(message.isCutOff)
+  }
 }
 function readLeaderMessage(reader: Reader, end: number): LeaderMessage {
   const push: Push[] = []
   let heartbeat = false
+  let sentMicros = 0
+  let isCutOff = false
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -369,12 +413,18 @@ function readLeaderMessage(reader: Reader, end: number): LeaderMessage {
       case 16:
         heartbeat = reader.bool()
         break
+      case 160:
+        sentMicros = readSint64(reader)
+        break
+      case 168:
+        isCutOff = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { push, heartbeat }
+  return { push, heartbeat, sentMicros, isCutOff }
 }
 export const LeaderMessage: Codec<LeaderMessage, LeaderMessageInput> = codec({ size: sizeLeaderMessage, write: writeLeaderMessage, read: readLeaderMessage })
 

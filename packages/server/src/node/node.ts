@@ -377,6 +377,10 @@ class Node {
       logs: this.#logs,
       topicSettings: settingsOf,
       isrAuthority: client,
+      controller: {
+        silentSinceMs: () => controller.lifecycle.unansweredSinceMs,
+        probe: () => controller.lifecycle.applied()
+      },
       openFollowStream: (leader) => brokerPeers.connect(leader).follow(),
       detector,
       prepareBatch,

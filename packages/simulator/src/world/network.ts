@@ -20,6 +20,8 @@ interface Route {
   /** Counts the cuts, so that a timer can tell whether it is still the same one. */
   cuts: number
   extraDelayMs: number
+  /** The delay that the route has when nothing is wrong, beyond that of all routes. */
+  distanceMs: number
 }
 
 /** Something between two hosts that breaks when nothing has been heard of the other for long. */
@@ -67,7 +69,14 @@ export class SimNetwork {
 
   delayMs(from: number, to: number): number {
     const { least, most } = this.temper.delayMs
-    return this.#random.skewed(least, most) + this.#route(from, to).extraDelayMs
+    const { extraDelayMs, distanceMs } = this.#route(from, to)
+    return this.#random.skewed(least, most) + extraDelayMs + distanceMs
+  }
+
+  /** Adds a lasting delay to each direction between two hosts. It is no fault, so `healAll` keeps it. */
+  setDistance(one: number, other: number, oneWayMs: number): void {
+    this.#route(one, other).distanceMs = oneWayMs
+    this.#route(other, one).distanceMs = oneWayMs
   }
 
   /** Nothing gets from `from` to `to` any more; nobody is told until a keepalive goes unanswered. */
@@ -165,7 +174,7 @@ export class SimNetwork {
     const key = from * hostsMax + to
     let route = this.#routes.get(key)
     if (route === undefined) {
-      route = { cut: false, cuts: 0, extraDelayMs: 0 }
+      route = { cut: false, cuts: 0, extraDelayMs: 0, distanceMs: 0 }
       this.#routes.set(key, route)
     }
     return route

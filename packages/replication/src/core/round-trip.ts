@@ -1,0 +1,29 @@
+/** The shortest round trip is taken from the last one to two periods of this length. */
+const PERIOD_MS = 1500
+/** Load alone can delay all messages of a period by this much. */
+const QUEUEING_MS = 20
+
+/** Estimates the network's round trip to a peer from samples that also include time in queues. */
+export class RoundTrip {
+  #shortestMs = Infinity
+  #currentMs = Infinity
+  #previousMs = Infinity
+  #periodStartMs = -Infinity
+
+  note(sampleMs: number, nowMs: number): void {
+    if (nowMs - this.#periodStartMs >= PERIOD_MS) {
+      this.#previousMs = this.#currentMs
+      this.#currentMs = Infinity
+      this.#periodStartMs = nowMs
+    }
+    this.#currentMs = Math.min(this.#currentMs, Math.max(0, sampleMs))
+    this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
+  }
+
+  /** The shortest sample ever, unless the route has become clearly slower since. 0 = unknown. */
+  get ms(): number {
+    if (this.#shortestMs === Infinity) return 0
+    const recentMs = Math.min(this.#currentMs, this.#previousMs)
+    return recentMs - this.#shortestMs > QUEUEING_MS ? recentMs : this.#shortestMs
+  }
+}

@@ -1,0 +1,53 @@
+import type { ReplicationContext } from '../context.ts'
+import type { HostedPartitions } from '../hosted-partitions.ts'
+import type { Isolation } from '../types.ts'
+import { hasLostController, isolationOf } from './lost-followers.ts'
+
+/** How long the result of a search through all partitions is reused. */
+const SEARCH_AGE_MS_MAX = 100
+/** A leader that is cut off says so with each heartbeat. */
+const REPORT_AGE_MS_MAX = 1000
+
+/** Whether this broker as a whole is on the wrong side of a network partition. */
+export class IsolationWatch {
+  readonly #context: ReplicationContext
+  readonly #partitions: HostedPartitions
+  #search: { readonly found: Isolation | undefined; readonly atMs: number } | undefined
+  #reportedMs = -Infinity
+
+  constructor(context: ReplicationContext, partitions: HostedPartitions) {
+    this.#context = context
+    this.#partitions = partitions
+  }
+
+  /** As leader, or because it has lost the controller together with a leader that it follows. */
+  get current(): Isolation | undefined {
+    if (!hasLostController(this.#context)) return undefined
+    const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX
+    return isReported ? 'cut-off' : this.asLeader
+  }
+
+  /** The worst isolation among the partitions that this broker leads. */
+  get asLeader(): Isolation | undefined {
+    if (!hasLostController(this.#context)) return undefined
+    const atMs = this.#context.clock.monotonicMs()
+    if (this.#search === undefined || atMs - this.#search.atMs > SEARCH_AGE_MS_MAX) {
+      this.#search = { found: this.#findWorst(), atMs }
+    }
+    return this.#search.found
+  }
+
+  /** A leader that this broker follows has reported that it is cut off. */
+  leaderIsCutOff(): void {
+    this.#reportedMs = this.#context.clock.monotonicMs()
+  }
+
+  #findWorst(): Isolation | undefined {
+    let worst: Isolation | undefined
+    for (const partition of this.#partitions.all()) {
+      worst = isolationOf(this.#context, partition) ?? worst
+      if (worst === 'cut-off') break
+    }
+    return worst
+  }
+}

@@ -1,0 +1,63 @@
+import type { PartitionIndex, TopicId } from '@gregor/base'
+import type { IsrChange, IsrChangeOutcome } from '@gregor/controller'
+import { ErrorCode } from '@gregor/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { LeaderState } from '../core/leader-state.ts'
+import type { AlterPartitionItem } from './alter-partition-manager.ts'
+
+/** If no two replicas reach each other, no leader can do better. Each of them then steps down only this often. */
+const INTERVAL_MS = 30_000
+/** The pause after the controller has refused. */
+const RETRY_MS = 1000
+
+interface SteppingPartition {
+  readonly topicId: TopicId
+  readonly index: PartitionIndex
+  readonly name: string
+  readonly leader: LeaderState | undefined
+}
+
+/**
+ * Asks the controller to elect another in-sync replica, because this leader reaches none of them. The ISR stays as it is, so a
+ * request that arrives late costs no replica. The next leader removes this one if it cannot reach it either.
+ */
+export class StepDown implements AlterPartitionItem {
+  readonly #context: ReplicationContext
+  readonly #partition: SteppingPartition
+  #leader: LeaderState | undefined
+  #notBeforeMs = -Infinity
+
+  constructor(context: ReplicationContext, partition: SteppingPartition) {
+    this.#context = context
+    this.#partition = partition
+  }
+
+  /** Returns whether the request may be sent now. */
+  begin(): boolean {
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs < this.#notBeforeMs) return false
+    this.#notBeforeMs = nowMs + INTERVAL_MS
+    this.#leader = this.#partition.leader
+    return true
+  }
+
+  change(): IsrChange | undefined {
+    const { self, brokers, contacts } = this.#context
+    const { topicId, index: partition, leader } = this.#partition
+    if (leader === undefined || leader !== this.#leader) return undefined
+    if (leader.isr.current.some((broker) => contacts.has(broker))) return undefined
+    const isr = leader.members(brokers, { brokerId: self.brokerId, brokerEpoch: self.brokerEpoch() })
+    const { leaderEpoch, isr: known } = leader
+    return { topicId, partition, leaderEpoch, partitionEpoch: known.partitionEpoch, isr, handOver: true }
+  }
+
+  answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
+    const { self, logger, clock } = this.#context
+    if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
+    // A controller of the first release changes nothing.
+    else if (leader !== self.brokerId) {
+      const fields = { partition: this.#partition.name, leader }
+      logger[level](fields, 'Gave up the leadership, since no in-sync follower is connected')
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import { expect, test } from '@jest/globals'
+import { RoundTrip } from '../../src/core/round-trip.ts'
+
+/** The estimate after a first sample, and four seconds of another one. */
+function estimateAfter(firstMs: number, laterMs: number): number {
+  const roundTrip = new RoundTrip()
+  roundTrip.note(firstMs, 0)
+  for (let nowMs = 100; nowMs <= 4_000; nowMs += 100) roundTrip.note(laterMs, nowMs)
+  return roundTrip.ms
+}
+
+test('a near follower stays near when load delays all messages by 15 ms', () => {
+  expect(estimateAfter(0.5, 15.5)).toBe(0.5)
+})
+
+test('the estimate follows a route that becomes slower or faster', () => {
+  expect(estimateAfter(0.5, 80)).toBe(80)
+  expect(estimateAfter(80, 0.5)).toBe(0.5)
+})
+
+test('the estimate is 0 for a follower that returns no times', () => {
+  expect(new RoundTrip().ms).toBe(0)
+})

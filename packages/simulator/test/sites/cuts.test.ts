@@ -1,0 +1,185 @@
+import { ErrorCode } from '@gregor/protocol'
+import { MetadataApi } from '@gregor/protocol/messages/metadata'
+import { describe, expect, test } from '@jest/globals'
+import { fetch, offsetsIn } from '../tier/tiered-stage.ts'
+import { Sites } from './sites.ts'
+
+type Cut = (sites: Sites, leader: readonly number[], others: readonly number[]) => void
+
+const cuts: Readonly<Record<string, Cut>> = {
+  silent: (sites, leader, others) => sites.cut(leader, others),
+  'with a reset': (sites, leader, others) => sites.reset(leader, others),
+  'from the leader only': (sites, leader, others) => sites.drop(leader, others),
+  'to the leader only': (sites, leader, others) => sites.drop(others, leader)
+}
+const kinds = Object.keys(cuts)
+const gapMs = 100
+
+describe('a cut between leader and follower, while the controller reaches both', () => {
+  test.each(kinds)('stops writes for less than 3 s, each time: %s', async (kind) => {
+    const sites = await Sites.start()
+    const [leader, follower] = sites.others
+    sites.moveAway(sites.controller, 80)
+    const writer = await sites.write([leader!, follower!, sites.controller], { gapMs })
+    for (const cutMs of [5_000, 3_000]) {
+      const { nowMs, partition } = sites
+      cuts[kind]!(sites, [leader!], [follower!])
+      await sites.stage.pass(cutMs)
+      expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
+      // The follower has left once, and has not come back in between.
+      expect(sites.partition).toMatchObject({ leader, partitionEpoch: partition.partitionEpoch + 1 })
+      await sites.heal()
+    }
+    expect(writer.errorCodes).toEqual(new Set())
+  })
+
+  test('stops writes for less than 3 s if it is older than the partition', async () => {
+    const sites = await Sites.start()
+    const [leader, follower] = sites.others
+    sites.cut([leader!], [follower!])
+    const { nowMs } = sites
+    const writer = await sites.write([leader!, follower!, sites.controller], { gapMs })
+    await sites.stage.pass(3_000)
+    expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
+  })
+
+  test('changes no ISR if it lasts for a second', async () => {
+    const sites = await Sites.start()
+    const [leader, follower] = sites.others
+    await sites.write([leader!, follower!, sites.controller], { gapMs })
+    const { partitionEpoch } = sites.partition
+    sites.cut([leader!], [follower!])
+    await sites.stage.pass(1_200)
+    await sites.heal()
+    await sites.stage.pass(3_000)
+    expect(sites.partition.partitionEpoch).toBe(partitionEpoch)
+  })
+
+  test('leaves the follower in the ISR if too few replicas would remain', async () => {
+    const sites = await Sites.start()
+    const [leader, follower] = sites.others
+    const writer = await sites.write([leader!, follower!], { gapMs, inFlightMax: 1_000 })
+    sites.cut([leader!], [follower!])
+    await sites.stage.pass(5_000)
+    expect(sites.partition).toMatchObject({ leader, isr: [leader, follower] })
+    expect(writer.longestPauseMs(sites.nowMs - 4_900)).toBe(4_900)
+  })
+
+  test.each(['silent', 'from the leader only'])(
+    'moves the leadership if the leader has lost all followers: %s',
+    async (kind) => {
+      const sites = await Sites.start(4)
+      const [leader, ...followers] = sites.others
+      const writer = await sites.write(sites.others, { gapMs })
+      const { nowMs } = sites
+      cuts[kind]!(sites, [leader!], followers)
+      await sites.stage.pass(6_000)
+      expect(writer.longestPauseMs(nowMs)).toBeLessThan(5_000)
+      expect(new Set(sites.partition.isr)).toEqual(new Set(followers))
+      await sites.heal()
+    }
+  )
+})
+
+describe('a leader that is cut off from the controller and its followers', () => {
+  const cases = [
+    ...kinds.map((kind) => [kind, 'a broker', -1] as const),
+    ['silent', 'the controller', -1],
+    ['silent', 'a broker', 1],
+    ['with a reset', 'the controller', 1]
+  ] as const
+
+  test.each<readonly [string, string, number]>(cases)(
+    'sends its producers to the new leader: %s, %s, acks=%i',
+    async (kind, role, acks) => {
+      const sites = await Sites.start()
+      const replicas = role === 'a broker' ? [...sites.others, sites.controller] : [sites.controller, ...sites.others]
+      const [leader, ...followers] = replicas
+      const writer = await sites.write(replicas, { gapMs, acks })
+      cuts[kind]!(sites, [leader!], followers)
+      await sites.stage.until(() => writer.acknowledged.at(-1)!.by !== leader, 5_000)
+      expect(writer.acknowledged.at(-1)!.by).toBe(sites.partition.leader)
+      await sites.heal()
+    }
+  )
+
+  test('sends its producers away if one follower is on its side of the cut', async () => {
+    const sites = await Sites.start(5)
+    const [leader, near, ...far] = sites.others
+    const writer = await sites.write([leader!, far[0]!, far[1]!, near!], { gapMs })
+    sites.cut([leader!, near!], [...far, sites.controller])
+    await sites.stage.until(() => writer.acknowledged.at(-1)!.by !== leader, 6_000)
+    expect(writer.errorCodes).toContain(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  })
+
+  test('serves committed records, and answers NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
+    const sites = await Sites.start()
+    const [leader, follower] = sites.others
+    await sites.write([leader!, follower!, sites.controller], { gapMs })
+    sites.cut([leader!], [follower!, sites.controller])
+    await sites.stage.pass(3_000)
+    const [start] = await fetch(sites.stage, { t: 0 }, { node: leader! })
+    expect(offsetsIn(start)[0]).toBe(0)
+    const [end] = await fetch(sites.stage, { t: start!.highWatermark }, { node: leader! })
+    expect(end!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  })
+})
+
+test('the last of three brokers still answers Metadata, accepts acks=1 and refuses acks=all', async () => {
+  const sites = await Sites.start()
+  const [leader, follower] = sites.others
+  const writer = await sites.write([leader!, follower!, sites.controller], { gapMs, acks: 1 })
+  for (const id of [follower!, sites.controller]) sites.stage.cluster.node(id).kill()
+  const { nowMs } = sites
+  await sites.stage.pass(10_000)
+  expect(writer.longestPauseMs(nowMs)).toBeLessThanOrEqual(300 + 2 * gapMs)
+  expect(await sites.stage.produce('t', { node: leader! })).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
+  const metadata = await sites.stage.ask(MetadataApi, { topics: null }, { node: leader! })
+  expect(metadata!.topics[0]!.partitions[0]!.leaderId).toBe(leader)
+})
+
+describe('after outages of nine seconds', () => {
+  const outages: Readonly<Record<string, (sites: Sites, node: number) => void>> = {
+    'cut off': (sites, node) => sites.cut([node], [1, 2, 3]),
+    frozen: (sites, node) => sites.stage.cluster.node(node).freeze()
+  }
+  const cases: [string, number][] = [
+    ['cut off', 1],
+    ['cut off', 2],
+    ['frozen', 0]
+  ]
+
+  test.each(cases)('in which a node was %s, writes resume within 4 s when replica %i fails', async (how, victim) => {
+    const sites = await Sites.start()
+    const replicas = [...sites.others, sites.controller]
+    await sites.write(replicas, { gapMs: 1_000 })
+    const away = sites.stage.cluster.node(replicas[1]!)
+    for (let outage = 0; outage < 2; outage++) {
+      outages[how]!(sites, away.id)
+      await sites.stage.pass(9_000)
+      away.thaw()
+      await sites.heal()
+      await sites.stage.pass(3_500)
+    }
+    const failing = replicas[victim]!
+    sites.stage.cluster.node(failing).freeze()
+    await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
+    expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
+  })
+})
+
+test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets ever busier', async (index) => {
+  const sites = await Sites.start()
+  const replicas = [...sites.others, sites.controller]
+  const writer = await sites.write(replicas, { gapMs })
+  const { partitionEpoch } = sites.partition
+  const node = sites.stage.cluster.node(replicas[index]!)
+  for (const pauseMs of [400, 700, 1_200, 2_000, 3_500, 3_500, 3_500]) {
+    node.freeze()
+    await sites.stage.pass(pauseMs)
+    node.thaw()
+    await sites.stage.pass(300)
+  }
+  expect(sites.partition.partitionEpoch).toBe(partitionEpoch)
+  expect(writer.errorCodes).toEqual(new Set())
+})

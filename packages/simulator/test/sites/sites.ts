@@ -1,0 +1,78 @@
+import type { PartitionImage } from '@gregor/metadata'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { PartitionChecker } from '../../src/checkers/partitions/partition-checker.ts'
+import { Stage } from '../support/stage.ts'
+import { SteadyWriter, type WriterOptions } from './steady-writer.ts'
+
+/** Whole nodes at the default settings with one replicated partition, for tests of distance and of cut links. */
+export class Sites {
+  readonly stage: Stage
+  /** The active controller at the start. */
+  readonly controller: number
+  /** The other nodes. */
+  readonly others: readonly number[]
+
+  private constructor(stage: Stage) {
+    const { nodes, active } = stage.cluster
+    this.stage = stage
+    this.controller = nodes.find(({ running }) => running === active)!.id
+    this.others = nodes.map(({ id }) => id).filter((id) => id !== this.controller)
+  }
+
+  static async start(nodeCount = 3): Promise<Sites> {
+    const stage = await Stage.start({ 'min.insync.replicas': 2, 'gregor.balance.enable': 'false' }, nodeCount)
+    const checker = new PartitionChecker(stage.cluster)
+    for (const node of stage.cluster.nodes) checker.started(node)
+    stage.cluster.watch.watch([checker])
+    return new Sites(stage)
+  }
+
+  get nowMs(): number {
+    return this.stage.cluster.nowMs
+  }
+
+  /** As the node with the newest metadata knows it. */
+  get partition(): PartitionImage {
+    const images = this.stage.cluster.nodes.flatMap(({ running }) => running?.controller.image ?? [])
+    const newest = images.toSorted((one, other) => other.appliedIndex - one.appliedIndex)[0]!
+    return newest.topicByName('t')!.partitions[0]!
+  }
+
+  /** Creates the partition, led by the first replica, and writes to it for a second. */
+  async write(replicas: readonly number[], options: Partial<WriterOptions> = {}): Promise<SteadyWriter> {
+    const assignments = [{ partitionIndex: 0, brokerIds: replicas }]
+    const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
+    await this.stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
+    const writer = new SteadyWriter(this.stage, { topic: 't', leader: replicas[0]!, ...options })
+    await this.stage.pass(1_000)
+    return writer
+  }
+
+  /** Puts a node this far from all others. */
+  moveAway(far: number, roundTripMs: number): void {
+    const { nodes, network } = this.stage.cluster
+    for (const { id } of nodes) if (id !== far) network.setDistance(far, id, roundTripMs / 2)
+  }
+
+  /** Drops all messages from these nodes to those, without a reset. */
+  drop(from: readonly number[], to: readonly number[]): void {
+    for (const one of from) for (const other of to) this.stage.cluster.network.cut(one, other)
+  }
+
+  cut(these: readonly number[], those: readonly number[]): void {
+    this.drop(these, those)
+    this.drop(those, these)
+  }
+
+  /** The same after resetting the open connections, as a proxy or a firewall does. */
+  reset(these: readonly number[], those: readonly number[]): void {
+    this.cut(these, those)
+    const open = these.flatMap((id) => this.stage.cluster.network.conversationsOf(id))
+    for (const connection of open) if (connection.hosts.some((id) => those.includes(id))) connection.breakNow()
+  }
+
+  async heal(): Promise<void> {
+    this.stage.cluster.network.healAll()
+    await this.stage.until(() => this.stage.cluster.atEase(), 5_000)
+  }
+}
