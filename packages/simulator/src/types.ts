@@ -136,6 +136,8 @@ export interface Workload {
   /** What must be done before any trouble, once the topics are there. */
   prepare?(): Promise<void>
   start(): void
+  /** Like `stop`, but producers keep writing. Undefined = it has none that do. */
+  stopAllButProducers?(): void
   /** Starts nothing new; what is under way comes to its end. */
   stop(): void
   /** Whether nothing is under way. */

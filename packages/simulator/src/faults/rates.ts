@@ -14,6 +14,7 @@ export const faultKinds = [
   'loneController',
   'cutOneWay',
   'cutPair',
+  'cutReplicaLink',
   'islands',
   'clog',
   'diskFull',
@@ -50,6 +51,7 @@ const most: Record<FaultKind, number> = {
   loneController: 30,
   cutOneWay: 30,
   cutPair: 30,
+  cutReplicaLink: 30,
   islands: 16,
   clog: 40,
   diskFull: 12,
@@ -85,6 +87,12 @@ export function withDescriptorShortages(faults: FaultRates, random: SeededRandom
   return new Map([...faults, ['noDescriptors', random.between(1, most.noDescriptors)]])
 }
 
+/** In some runs the links between leaders and their followers are cut in one direction. */
+export function withReplicaLinkCuts(faults: FaultRates, random: SeededRandom): FaultRates {
+  if (random.chance(0.9)) return faults
+  return new Map([...faults, ['cutReplicaLink', random.between(10, most.cutReplicaLink)]])
+}
+
 /** Of a cluster where partitions move to other brokers. */
 export function withStruckMoves(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
@@ -102,6 +110,7 @@ export function withTroubledTier(faults: FaultRates, random: SeededRandom): Faul
 }
 
 const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
+  'cutReplicaLink',
   'logDirFails',
   'slow',
   'noDescriptors',

@@ -70,6 +70,19 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
     const [one, other] = twoHosts(context)
     return cutFor(context, bothWays(one, other))
   },
+  cutReplicaLink: (context) => {
+    const { cluster, random, later } = context
+    const topics = [...(cluster.active?.controller.image.topics.values() ?? [])]
+    const links = topics
+      .flatMap(({ partitions }) => partitions)
+      .flatMap(({ leader, isr }) => isr.flatMap((id) => (id === leader || leader < 0 ? [] : bothWays(leader, id))))
+    const way = random.pick(links)
+    if (way === undefined) return false
+    cluster.network.cut(...way)
+    // Most last until the leader has given the follower up.
+    later(random.between(1_500, 6_000), () => cluster.network.heal(...way))
+    return true
+  },
   islands: (context) => {
     const { cluster, random } = context
     const island = new Map(cluster.hosts.map((host) => [host, random.int(3)]))

@@ -86,6 +86,15 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     violates: ['P3', 'P7']
   },
   {
+    name: 'leader-never-waits-for-joining',
+    in: 'awaitJoin',
+    find: 'if (!follower.joinWait.begin({ ...lag, lagMs: follower.lagMs(lag.nowMs) }))',
+    replace: 'if (true)',
+    breaks:
+      'The high watermark does not wait for a distant follower, which therefore rejoins only when producers pause.',
+    violates: ['L3']
+  },
+  {
     name: 'leader-knows-committed-at-once',
     in: 'knowsCommitted',
     find: 'return highWatermark >= this.epochStartOffset;',

@@ -16,6 +16,8 @@ import {
 import { drawRestores } from '../faults/restore-backup.ts'
 import { withAddressSwaps } from '../faults/swap-addresses.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
+import { withScaling } from './draw-scaling.ts'
+import { hasSteadyLoad, withDistances, withSteadyLoad } from './draw-sites.ts'
 import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
 
@@ -29,12 +31,13 @@ export interface DrawOptions {
 /** Draws a run: most seeds have few kinds of trouble, so that each kind meets a cluster that otherwise works. */
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
-  const troubled = drawTroubledRun(seed)
+  const basic = drawTroubledRun(seed)
+  const troubled = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
   const local = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
   const draw = tier || hasTier(seed) ? withTier(local, seed) : local
   if (random.chance(0.02)) return becalmed(draw, random)
   const faults = random.chance(0.1) ? withSlowProcesses(draw.faults, random) : draw.faults
-  return { ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }
+  return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
 /** The same cluster where everything works, but processes are slow now and then, for long enough that others would notice. */

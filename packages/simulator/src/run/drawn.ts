@@ -4,9 +4,19 @@ import type { NetworkTemper } from '../world/network.ts'
 import type { DiskTemper } from '../world/sim-disk.ts'
 import type { ClockError } from '../world/sim-process.ts'
 
+/** Two nodes between which all messages take longer. */
+export interface Distance {
+  readonly nodes: readonly [number, number]
+  readonly oneWayMs: number
+}
+
 /** Everything that is decided before a run begins. */
 export interface Draw extends WorkloadDraw {
+  /** The voters, which all start at the beginning. */
   readonly nodeCount: number
+  /** One more broker, which is no voter, starts this long after the faults have begun; undefined = none does. */
+  readonly addedAfterMs?: number
+  readonly distances?: readonly Distance[]
   readonly network: NetworkTemper
   readonly disk: DiskTemper
   readonly faults: FaultRates

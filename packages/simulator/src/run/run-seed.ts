@@ -50,7 +50,8 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   const trace = new Trace(options.onTrace)
   const cluster = new SimCluster({
     seed,
-    nodeCount: draw.nodeCount,
+    nodeCount: draw.nodeCount + (draw.addedAfterMs === undefined ? 0 : 1),
+    voterCount: draw.nodeCount,
     network: draw.network,
     disk: draw.disk,
     clockError: (id) => draw.clockErrors[id - 1]!,
@@ -110,11 +111,13 @@ class Run {
   async live(): Promise<void> {
     const cluster = this.#cluster
     cluster.watch.watch(allCheckers(cluster))
-    for (const node of cluster.nodes) node.boot()
+    for (const { nodes, oneWayMs } of this.#draw.distances ?? []) cluster.network.setDistance(...nodes, oneWayMs)
+    const voters = cluster.nodes.slice(0, this.#draw.nodeCount)
+    for (const node of voters) node.boot()
     await this.#until(
       'L1',
       limitsMs.boot,
-      () => cluster.allServe,
+      () => voters.every(({ running }) => running?.readiness.ready === true),
       () => `the cluster does not start: ${this.#state()}`
     )
 
@@ -143,6 +146,8 @@ class Run {
     cluster.note('trouble begins')
     cluster.onlySlow = this.#draw.calm
     this.injector.start()
+    const { addedAfterMs } = this.#draw
+    if (addedAfterMs !== undefined) cluster.clock.after(addedAfterMs, () => cluster.nodes.at(-1)!.boot())
     await cluster.run(this.#draw.safetyMs)
     if (cluster.watch.failure !== undefined) return
 
@@ -152,13 +157,7 @@ class Run {
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
     await cluster.run(workMs, () => this.#cluster.atEase())
     await cluster.run(300)
-    for (const workload of this.#workloads) workload.stop()
-    await this.#until(
-      'L1',
-      limitsMs.heal,
-      () => this.#cluster.atEase(),
-      () => `not healed: ${this.#state()}`
-    )
+    await this.#healUnderLoad()
     const busy = (): string =>
       this.#workloads
         .filter(({ idle }) => !idle)
@@ -191,6 +190,24 @@ class Run {
     cluster.note('checks')
     await this.#await(() => Promise.all(this.#workloads.map((workload) => workload.check())), 'check of workloads')
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
+  }
+
+  /** L3: every replica is back in sync while producers keep writing. If it does not help that they stop, L1 is violated. */
+  async #healUnderLoad(): Promise<void> {
+    const cluster = this.#cluster
+    const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)
+    for (const workload of this.#workloads) {
+      if (writing.includes(workload)) workload.stopAllButProducers!()
+      else workload.stop()
+    }
+    const isHealed = await cluster.run(limitsMs.heal, () => cluster.atEase())
+    for (const workload of writing) workload.stop()
+    if (isHealed || cluster.watch.failure !== undefined) return
+    const message = `not healed within ${limitsMs.heal / 1_000} s: ${this.#state()}`
+    const healsIdle = await cluster.run(limitsMs.idle, () => cluster.atEase())
+    cluster.watch.fail(
+      healsIdle ? new Violation('L3', `while producers wrote, ${message}`) : new Violation('L1', message)
+    )
   }
 
   #noteStep(step: BucketStep, nodeId: number): void {

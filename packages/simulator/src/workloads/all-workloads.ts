@@ -6,6 +6,8 @@ import {
 } from './consumer-groups/consumer-groups-workload.ts'
 import { createGroupsWorkload } from './groups/groups-workload.ts'
 import { createLogWorkload } from './log/log-workload.ts'
+import type { LogWorkloadSettings } from './log/settings.ts'
+import { type DrainSettings, DrainWorkload } from './moves/drain-workload.ts'
 import { createMovesWorkload, type MovesSettings } from './moves/moves-workload.ts'
 import { createQueuesWorkload } from './queues/queues-workload.ts'
 import { type QueueSettings, queueShape, type QueueSurroundings } from './queues/settings.ts'
@@ -33,6 +35,10 @@ export interface WorkloadDraw {
   readonly topicConfigs: Readonly<Record<string, string>>
   /** Undefined = every partition stays where it was created. */
   readonly moves: MovesSettings | undefined
+  /** Undefined = no broker is drained. */
+  readonly drain?: DrainSettings
+  /** Replaces what the producers and consumers would draw. */
+  readonly log?: Partial<LogWorkloadSettings>
 }
 
 /** The topics of all workloads. */
@@ -44,7 +50,7 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
 /** What runs while there is trouble, when the topics of the shapes are there. */
 export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, surroundings: QueueSurroundings): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
-  const workloads = [createLogWorkload(worldOf, shape), createConfigsWorkload(worldOf, shape)]
+  const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
   if (groups.consumer !== undefined) workloads.push(createConsumerGroupsWorkload(worldOf, shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
@@ -54,5 +60,6 @@ export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, surroundin
     if (queues !== undefined) topics.push('__share_group_state')
     workloads.push(createMovesWorkload(worldOf, topics, moves))
   }
+  if (draw.drain !== undefined) workloads.push(new DrainWorkload(worldOf('drain'), draw.drain))
   return workloads
 }

@@ -16,6 +16,8 @@ import { Watch } from './watch.ts'
 export interface SimClusterOptions {
   readonly seed: number
   readonly nodeCount: number
+  /** The first so many nodes are voters, and the others only brokers; default: all. */
+  readonly voterCount?: number
   readonly network: NetworkTemper
   readonly disk: DiskTemper
   readonly clockError: (id: number) => ClockError
@@ -59,7 +61,7 @@ export class SimCluster implements ObservedCluster {
   lossyNode: SimNode | undefined
 
   constructor(options: SimClusterOptions) {
-    const { seed, nodeCount, trace } = options
+    const { seed, nodeCount, voterCount = nodeCount, trace } = options
     this.seed = seed
     this.trace = trace
     this.toleratesLoss = options.toleratesLoss
@@ -85,7 +87,7 @@ export class SimCluster implements ObservedCluster {
       random: new SeededRandom(seed ^ 0xb0c7),
       onChange: (change) => this.watch.bucketChanged(change)
     })
-    const voters = Array.from({ length: nodeCount }, (_, index) => `${index + 1}@node${index + 1}:9093`).join(',')
+    const voters = Array.from({ length: voterCount }, (_, index) => `${index + 1}@node${index + 1}:9093`).join(',')
     const surroundings = {
       time: this.time,
       peers,
@@ -94,7 +96,11 @@ export class SimCluster implements ObservedCluster {
       watch: this.watch,
       logger: options.logger(() => this.time.nowMs),
       properties: (id: number) =>
-        propertiesOf(id, voters, [`log.dirs=${options.logDirs.join()}`, ...options.properties]),
+        propertiesOf(id, voters, [
+          `process.roles=${id <= voterCount ? 'broker,controller' : 'broker'}`,
+          `log.dirs=${options.logDirs.join()}`,
+          ...options.properties
+        ]),
       diskTemper: options.disk,
       clockError: options.clockError,
       note: (text: string) => this.note(text)
@@ -179,7 +185,6 @@ export class SimCluster implements ObservedCluster {
 
 function propertiesOf(id: number, voters: string, more: readonly string[]): string {
   return [
-    'process.roles=broker,controller',
     `node.id=${id}`,
     `broker.rack=${rackOf(id)}`,
     `listeners=PLAINTEXT://node${id}:9092,CONTROLLER://node${id}:9093`,

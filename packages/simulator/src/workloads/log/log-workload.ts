@@ -56,6 +56,10 @@ class LogWorkload implements Workload {
     for (const client of this.#clients) client.start()
   }
 
+  stopAllButProducers(): void {
+    for (const client of this.#clients) if (!(client instanceof Producer)) client.stop()
+  }
+
   stop(): void {
     for (const client of this.#clients) client.stop()
   }

@@ -21,7 +21,7 @@ export function createQueuesWorkload(
   worldOf: WorldOf,
   settings: QueueSettings,
   surroundings: QueueSurroundings
-): Required<Workload> {
+): Workload & Required<Pick<Workload, 'prepare'>> {
   return new QueuesWorkload(worldOf, settings, surroundings)
 }
 

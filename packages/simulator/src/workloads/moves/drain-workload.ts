@@ -1,0 +1,78 @@
+import { ConfigResourceType } from '@gregor/config'
+import { ErrorCode } from '@gregor/protocol'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import { MetadataApi } from '@gregor/protocol/messages/metadata'
+import { type ClientWorld, Violation, type Workload } from '../../types.ts'
+import { ClientProcess } from '../client/client-process.ts'
+import { checkCode } from '../history/codes.ts'
+
+/** Which broker is drained, and how long after the clients have started. */
+export interface DrainSettings {
+  readonly brokerId: number
+  readonly afterMs: number
+}
+
+const POLL_MS = 500
+
+/** An operator who sets `gregor.drain` for a broker, and waits until that has no replica left. */
+export class DrainWorkload implements Workload {
+  readonly name = 'drain'
+  readonly #process: ClientProcess
+  readonly #settings: DrainSettings
+  idle = false
+
+  constructor(world: ClientWorld, settings: DrainSettings) {
+    this.#process = new ClientProcess(world, { name: 'drainer', topics: [] })
+    this.#settings = settings
+  }
+
+  start(): void {
+    this.#process.live(async () => {
+      await this.#process.sleep(this.#settings.afterMs)
+      while (!(await this.#setDrain())) await this.#process.pause()
+      while ((await this.#replicasLeft())?.length !== 0) await this.#process.sleep(POLL_MS)
+      this.idle = true
+    })
+  }
+
+  /** A drain cannot be stopped halfway. */
+  stop(): void {}
+
+  counts(): Readonly<Record<string, number>> {
+    return { brokersDrained: Number(this.idle) }
+  }
+
+  /** P17: the broker has not got a replica again. */
+  async check(): Promise<void> {
+    let left = await this.#replicasLeft()
+    while (left === undefined) left = await this.#replicasLeft()
+    this.#process.die()
+    if (left.length === 0) return
+    throw new Violation('P17', `broker ${this.#settings.brokerId} was drained, but has ${left.join(', ')}`)
+  }
+
+  async #setDrain(): Promise<boolean> {
+    const resourceName = String(this.#settings.brokerId)
+    const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]
+    const resources = [{ resourceType: ConfigResourceType.broker, resourceName, configs }]
+    const request = { api: IncrementalAlterConfigsApi, message: { resources, validateOnly: false } }
+    const response = await this.#process.ask(this.#process.client.anyBroker(), request)
+    const errorCode = response?.responses[0]?.errorCode
+    // The controller refuses while too few other brokers could take the replicas.
+    if (errorCode === undefined || errorCode === ErrorCode.INVALID_CONFIG) return false
+    checkCode('IncrementalAlterConfigs', errorCode, `drain of broker ${resourceName}`)
+    return errorCode === ErrorCode.NONE
+  }
+
+  /** The partitions that some broker lists on the drained one; undefined = it did not answer. */
+  async #replicasLeft(): Promise<string[] | undefined> {
+    const message = { topics: null, allowAutoTopicCreation: false }
+    const request = { api: MetadataApi, version: 12, message, timeoutMs: 1000 }
+    const response = await this.#process.ask(this.#process.client.anyBroker(), request)
+    return response?.topics.flatMap(({ name, partitions }) =>
+      partitions
+        .filter(({ replicaNodes }) => replicaNodes.includes(this.#settings.brokerId))
+        .map(({ partitionIndex }) => `${name}-${partitionIndex}`)
+    )
+  }
+}
