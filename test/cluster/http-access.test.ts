@@ -1,17 +1,22 @@
 // Who gets what over HTTP, in a cluster with logins, ACLs and quotas. Broker 1 is asked, and broker 2 has the records.
 import { readFileSync } from 'node:fs'
+import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Connection } from '@gregor/cli/client/connection'
 import { dialWith } from '@gregor/cli/io/dial'
+import { AclPermission } from '@gregor/metadata'
+import { ErrorCode, saltPassword } from '@gregor/protocol'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
+import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { topic } from '../../packages/broker/src/access/rights.ts'
 import { aclFor, authorizer } from '../../packages/broker/test/support/acls.ts'
 import { TokenProvider } from '../../packages/broker/test/support/token-provider.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http, type HttpOptions, urlOf } from '../support/http.ts'
+import { http, type HttpOptions, openHttp, urlOf } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
 import { until } from '../support/until.ts'
 
@@ -98,6 +103,56 @@ test('a token has the rights of its user', async () => {
   expect(await write(await byToken({ sub: 'alice' }))).toBe(200)
   expect(await write(await byToken({ sub: 'bob' }))).toBe(403)
   expect(await write(await byToken({ exp: 1 }))).toBe(401)
+})
+
+async function addAcl(user: string, right: Parameters<typeof aclFor>[0], host: string, permissionType: number) {
+  const { patternType: resourcePatternType, permission: _, ...acl } = aclFor(right)
+  const creation = { ...acl, principal: `User:${user}`, host, resourcePatternType, permissionType }
+  return (await admin.request(CreateAclsApi, { creations: [creation] })).results[0]!.errorCode
+}
+
+test('ACLs for address ranges apply to HTTP clients, also at a leader on another broker', async () => {
+  const carol = await byToken({ sub: 'carol' })
+  expect(await addAcl('carol', topic.write, '127.9.0.0/16', AclPermission.deny)).toBe(ErrorCode.NONE)
+  await addAcl('carol', topic.write, '127.0.0.0/8', AclPermission.allow)
+  await until('the range is allowed', async () => (await write(carol)) === 200)
+  await addAcl('carol', topic.write, '127.0.0.0/24', AclPermission.deny)
+  await until('the range is denied', async () => (await write(carol)) === 403)
+})
+
+test('removing a user ends that user’s Kafka connections and HTTP streams at every broker', async () => {
+  const [name, mechanism, salt, iterations] = ['dave', 1, Buffer.from('salt'), 4096]
+  const saltedPassword = await saltPassword('SCRAM-SHA-256', 'secret', { salt, iterations })
+  const upsertions = [{ name, mechanism, salt, iterations, saltedPassword }]
+  await admin.request(AlterUserScramCredentialsApi, { upsertions, deletions: [] })
+  await addAcl(name, topic.read, '*', AclPermission.allow)
+  const dial = dialWith({ timeoutMs: 30_000, sasl: { mechanism: 'SCRAM-SHA-256', user: name, password: 'secret' } })
+  const connections: Connection[] = []
+  for (const { kafkaPort: port } of cluster.layout.brokers) {
+    const connect = () => dial({ host: '127.0.0.1', port }).then((connection) => connections.push(connection))
+    await until('the user can log in', () => connect().then(Boolean, () => false))
+  }
+  const login = { user: 'dave:secret' }
+  const streams: Promise<string>[] = []
+  for (const id of [1, 3]) {
+    await until('the user can follow the topic', async () => {
+      const headers = { accept: 'text/event-stream' }
+      const response = await openHttp(`${urlOf(cluster, id)}/v1/topics/orders`, { ...login, headers })
+      streams.push(readText(response))
+      return response.headers['content-type']?.startsWith('text/event-stream') === true
+    })
+  }
+  await admin.request(AlterUserScramCredentialsApi, { upsertions: [], deletions: [{ name, mechanism }] })
+  await Promise.all(streams)
+  for (const connection of connections) {
+    await until('the connection is closed', () =>
+      connection.request(MetadataApi, { topics: [] }).then(
+        () => false,
+        () => true
+      )
+    )
+  }
+  expect(await write(login)).toBe(401)
 })
 
 test('a certificate has the rights of its user, by HTTPS on the same port', async () => {

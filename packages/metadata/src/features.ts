@@ -39,6 +39,8 @@ export const features: readonly Feature[] = [
     foundingLevel: 1,
     adds: { 1: 'place groups and transactions as Kafka does' }
   },
+  /** Address ranges as the host of an ACL, KIP-1276. An earlier version would store a Deny for a range and not apply it. */
+  { name: 'gregor.acl.version', minLevel: 0, maxLevel: 1, firstLevel: 0, adds: { 1: 'apply ACLs for address ranges' } },
   /** Gregor's own formats, of which Kafka's levels say nothing. */
   {
     name: 'gregor.version',
@@ -73,6 +75,7 @@ export const features: readonly Feature[] = [
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
 
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
+export const aclVersion: Feature = features.find(({ name }) => name === 'gregor.acl.version')!
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
 

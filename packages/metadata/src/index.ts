@@ -22,6 +22,7 @@ export {
   featureRecord,
   features,
   finalizedLevel,
+  aclVersion,
   gregorVersion,
   levelsOf,
   shareGroupsAreOff,

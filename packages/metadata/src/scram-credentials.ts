@@ -12,11 +12,19 @@ export const scramResourceType = 1_002
 const nobody = ''
 const secretKey = 'secret'
 
+interface StoredScramCredential extends ScramCredential {
+  /**
+   * Chosen when the credential is created, and kept when its password changes. A broker that applies many records at once can
+   * thereby see that a user was removed and added again. Missing in credentials from earlier versions, Kafka and the config file.
+   */
+  readonly accountId?: string | undefined
+}
+
 /** Adds, replaces or removes (undefined) the credential of a user for one mechanism. */
 export function scramCredentialRecord(
   user: string,
   mechanism: ScramMechanism,
-  credential: ScramCredential | undefined
+  credential: StoredScramCredential | undefined
 ): ConfigRecord {
   const value = credential === undefined ? undefined : format(credential)
   return { type: 'config', resourceType: scramResourceType, resourceName: user, key: mechanism, value }
@@ -26,7 +34,7 @@ export function scramCredential(
   image: Pick<ConfigurationsImage, 'configOverrides'>,
   user: string,
   mechanism: ScramMechanism
-): ScramCredential | undefined {
+): StoredScramCredential | undefined {
   if (user === nobody) return undefined
   const text = image.configOverrides(scramResourceType, user).get(mechanism)
   return text === undefined ? undefined : parse(text)
@@ -57,19 +65,21 @@ export function scramSecretRecord(secret: Uint8Array): ConfigRecord {
   return { type: 'config', resourceType: scramResourceType, resourceName: nobody, key: secretKey, value }
 }
 
-function format({ salt, storedKey, serverKey, iterations }: ScramCredential): string {
+function format({ salt, storedKey, serverKey, iterations, accountId }: StoredScramCredential): string {
   const [saltText, stored, server] = [salt, storedKey, serverKey].map((bytes) => bytes.toString('base64'))
-  return `salt=${saltText},stored_key=${stored},server_key=${server},iterations=${iterations}`
+  const text = `salt=${saltText},stored_key=${stored},server_key=${server},iterations=${iterations}`
+  return accountId === undefined ? text : `${text},account_id=${accountId}`
 }
 
-function parse(text: string): ScramCredential {
+function parse(text: string): StoredScramCredential {
   const fields = new Map(text.split(',').map((field) => splitAt(field, field.indexOf('='))))
   const bytes = (name: string): Buffer => Buffer.from(fields.get(name) ?? '', 'base64')
   return {
     salt: bytes('salt'),
     storedKey: bytes('stored_key'),
     serverKey: bytes('server_key'),
-    iterations: Number(fields.get('iterations'))
+    iterations: Number(fields.get('iterations')),
+    accountId: fields.get('account_id')
   }
 }
 

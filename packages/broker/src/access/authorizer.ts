@@ -1,6 +1,6 @@
-import type { Clock } from '@gregor/base'
+import type { Clock, Logger } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
-import { type AclDefaults, AclRules, superUsersOf } from '@gregor/metadata'
+import { type AclDefaults, AclRules, hostProblem, superUsersOf } from '@gregor/metadata'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
@@ -17,6 +17,9 @@ export class Authorizer {
   readonly #audit: AuditLog
   readonly #defaults: AclDefaults
   readonly #clients = new WeakMap<ClientConnection, ClientRights>()
+  readonly #logger: Pick<Logger, 'warn'>
+  /** The hosts of all ACLs, as of the last check. */
+  #checkedHosts: ReadonlySet<string> = new Set()
   /** Undefined after a change, until the next request. */
   #rules: AclRules | undefined
 
@@ -25,11 +28,13 @@ export class Authorizer {
     readonly settings: AuthorizerSettings
     readonly audit: AuditLog
     readonly clock: Clock
+    readonly logger: Pick<Logger, 'warn'>
   }) {
     this.recentUses = new RecentUses(options.clock.wallMs())
     this.#clock = options.clock
     this.#metadata = options.metadata
     this.#audit = options.audit
+    this.#logger = options.logger
     this.#defaults = {
       superUsers: superUsersOf(options.settings['super.users']),
       allowsWithoutAcl: options.settings['allow.everyone.if.no.acl.found']
@@ -40,7 +45,7 @@ export class Authorizer {
   }
 
   rightsOf(connection: ClientConnection): ClientRights {
-    const rules = (this.#rules ??= new AclRules(this.#metadata.image.acls.values(), this.#defaults))
+    const rules = (this.#rules ??= this.#buildRules())
     let rights = this.#clients.get(connection)
     if (rights?.rules !== rules || rights.principal !== connection.principal) {
       rights = new ClientRights(connection, { rules, audit: this.#audit, uses: this.recentUses })
@@ -48,5 +53,17 @@ export class Authorizer {
     }
     rights.askedAtMs = this.#clock.wallMs()
     return rights
+  }
+
+  /** Kafka and earlier versions accept any text as a host, so stored and migrated ACLs may have one that never matches. */
+  #buildRules(): AclRules {
+    const acls = [...this.#metadata.image.acls.values()]
+    const hosts = new Set(acls.map(({ host }) => host))
+    for (const host of hosts) {
+      const problem = this.#checkedHosts.has(host) ? undefined : hostProblem(host)
+      if (problem !== undefined) this.#logger.warn({ host }, `An ACL never applies. ${problem}. See: gregor acls list`)
+    }
+    this.#checkedHosts = hosts
+    return new AclRules(acls, this.#defaults)
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '@gregor/base'
+import type { Clock, Logger } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { AuditLog } from '../audit/audit-log.ts'
 import { ApiRegistry } from '../requests/api-registry.ts'
@@ -8,7 +8,7 @@ import { Authorizer, type AuthorizerSettings } from './authorizer.ts'
 
 export interface GuardOptions {
   readonly config: { readonly values: AuthorizerSettings & Pick<BrokerConfigValues, 'authorizer.class.name'> }
-  readonly ports: AccessPorts & { readonly clock: Clock }
+  readonly ports: AccessPorts & { readonly clock: Clock; readonly logger: Pick<Logger, 'warn'> }
   readonly audit: AuditLog
 }
 

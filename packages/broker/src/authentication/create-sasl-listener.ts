@@ -37,8 +37,8 @@ function createMechanism(settings: MechanismSettings, ports: Ports): SaslMechani
         nonce: Buffer.from(random.bytes(18)).toString('base64url'),
         tokenOf: delegationTokens && ((id) => delegationTokens.find(id, name)),
         credentialOf: (user) => users.credential(user, name),
-        decoyOf: (user) => users.decoy(user, name)
-      }),
-    onRemoved: (user, task) => users.onRemoved(user, name, task)
+        decoyOf: (user) => users.decoy(user, name),
+        removalOf: (user) => users.removalOf(user, name)
+      })
   }
 }

@@ -49,6 +49,7 @@ const notLoggedIn = {
 /** Stands between a connection and the dispatcher: passes on what the client may send before and after its login. */
 export class SaslAuthenticator implements RequestServer {
   readonly #options: SaslAuthenticatorOptions
+  #stopWatching: (() => void) | undefined
 
   constructor(options: SaslAuthenticatorOptions) {
     this.#options = options
@@ -101,15 +102,16 @@ export class SaslAuthenticator implements RequestServer {
 
   #loggedIn({ connection, onGone }: RequestOrigin, first: boolean): void {
     const { session, logger, onLogin, close } = this.#options
-    const { user, mechanism, byToken } = session.login!
+    const { user, mechanism, byToken, watchRevocation } = session.login!
     onLogin(true)
+    if (first) onGone(() => this.#stopWatching?.())
+    // A client may log in again with another credential: a new token, or its password.
+    this.#stopWatching?.()
+    const why = byToken ? 'whose delegation token was expired or removed' : 'who was removed'
+    this.#stopWatching = watchRevocation?.(() => close(`is ${JSON.stringify(user)}, ${why}`))
     if (!first) return
     const client = addressText({ host: connection.remoteAddress, port: connection.remotePort })
     logger.debug({ user, mechanism: mechanism.name, listener: connection.listener, client }, 'a client has logged in')
-    // A token counts without a password of its owner.
-    if (byToken) return
-    const cancel = mechanism.onRemoved?.(user, () => close(`is ${JSON.stringify(user)}, who was removed`))
-    if (cancel !== undefined) onGone(cancel)
   }
 
   /** After SaslHandshake v0: a failure is a closed connection. */

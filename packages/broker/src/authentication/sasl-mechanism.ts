@@ -1,3 +1,5 @@
+import type { WatchRevocation } from './revocations.ts'
+
 /** What a mechanism makes of a message of the client. */
 export type SaslStep =
   | { readonly type: 'challenge'; readonly message: Buffer }
@@ -9,6 +11,8 @@ export type SaslStep =
       readonly validMs?: number
       /** It was a delegation token (KIP-48). */
       readonly byToken?: boolean
+      /** Undefined if the credential cannot be withdrawn while the broker runs. */
+      readonly watchRevocation?: WatchRevocation | undefined
     }
   | {
       readonly type: 'refused'
@@ -40,8 +44,6 @@ export interface SaslMechanism {
   /** Gets ready for clients when the listener starts. Rejects when it can never be. */
   start?(readUrl: ReadUrl): Promise<void>
   stop?(): void
-  /** Calls `task` when the user may no longer log in this way. Returns a function that cancels this. */
-  onRemoved?(user: string, task: () => void): () => void
 }
 
 export const refused = (why: string, user?: string): SaslStep => ({ type: 'refused', why, user })

@@ -1,6 +1,7 @@
 import type { Clock } from '@gregor/base'
 import { anonymousPrincipal } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import type { WatchRevocation } from './revocations.ts'
 import type { SaslExchange, SaslMechanism, SaslStep } from './sasl-mechanism.ts'
 
 /** The answer to a token of the client, in the terms of SaslAuthenticate. */
@@ -21,6 +22,7 @@ export interface Login {
   readonly atMs: number
   /** A delegation token stood for the user (KIP-48). */
   readonly byToken: boolean
+  readonly watchRevocation: WatchRevocation | undefined
 }
 
 /** What the client has done last: it decides what may come next. */
@@ -131,10 +133,18 @@ export class SaslSession {
       }
       case 'authenticated': {
         const { mechanism } = step
-        const { user, message, validMs = Infinity, byToken = false } = result
+        const { user, message, validMs = Infinity, byToken = false, watchRevocation } = result
         const lifetimeMs = Math.min(mechanism.lifetimeMs || Infinity, validMs)
         const atMs = clock.monotonicMs()
-        this.#login = { mechanism, user, principal: `User:${user}`, atMs, endMs: atMs + lifetimeMs, byToken }
+        this.#login = {
+          mechanism,
+          user,
+          principal: `User:${user}`,
+          atMs,
+          endMs: atMs + lifetimeMs,
+          byToken,
+          watchRevocation
+        }
         this.#step = { at: 'authenticated' }
         return answer({ authBytes: message, sessionLifetimeMs: lifetimeMs === Infinity ? 0 : lifetimeMs })
       }

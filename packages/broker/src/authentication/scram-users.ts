@@ -6,18 +6,18 @@ import {
   type ScramCredential,
   scramIterations,
   type ScramMechanism,
-  scramMechanismNames,
   scramMechanisms,
   scramSalt
 } from '@gregor/protocol'
 import type { MetadataSource } from '../ports.ts'
+import { Revocations, type WatchRevocation } from './revocations.ts'
 
 /** Who may log in by SCRAM, as this broker has applied the metadata. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
   /** Before the cluster has a secret nobody can log in, and this broker may differ from others. */
   readonly #ownSecret: Uint8Array
-  readonly #removals = new Map<string, Set<() => void>>()
+  readonly #revocations = new Revocations()
   /** The iterations of all credentials of a mechanism; forgotten when credentials change. */
   readonly #iterations = new Map<ScramMechanism, readonly number[]>()
 
@@ -27,7 +27,7 @@ export class ScramUsers {
     metadata.onDelta(({ configs }) => {
       const changed = configs.filter(({ type }) => type === scramResourceType)
       if (changed.length > 0) this.#iterations.clear()
-      for (const { name } of changed) this.#endRemoved(name)
+      for (const { name } of changed) this.#revocations.check(name)
     })
   }
 
@@ -52,25 +52,18 @@ export class ScramUsers {
     }
   }
 
-  /** Calls `task` when the user has no credential for the mechanism any more. Returns a function that cancels this. */
-  onRemoved(user: string, mechanism: ScramMechanism, task: () => void): () => void {
-    // It may have been removed while the user was logging in.
-    if (this.credential(user, mechanism) === undefined) task()
-    const key = `${mechanism} ${user}`
-    const tasks = this.#removals.get(key) ?? new Set()
-    this.#removals.set(key, tasks.add(task))
-    return () => {
-      tasks.delete(task)
-      if (tasks.size === 0 && this.#removals.get(key) === tasks) this.#removals.delete(key)
-    }
-  }
-
-  #endRemoved(user: string): void {
-    for (const mechanism of scramMechanismNames) {
-      const tasks = this.#removals.get(`${mechanism} ${user}`)
-      if (tasks === undefined || this.credential(user, mechanism) !== undefined) continue
-      for (const task of tasks) task()
-    }
+  /**
+   * Watches for the removal of the credential that the user has now. A new password is no removal: as in Kafka, open connections
+   * continue, so that clients can be given the new password one after the other.
+   */
+  removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
+    const current = () => scramCredential(this.#metadata.image, user, mechanism)
+    const accountId = current()?.accountId
+    return this.#revocations.watcher(user, () => {
+      const credential = current()
+      // A controller of an earlier version drops the id when it changes a password.
+      return credential === undefined || (credential.accountId !== undefined && credential.accountId !== accountId)
+    })
   }
 
   #iterationsOf(mechanism: ScramMechanism): readonly number[] {

@@ -8,6 +8,7 @@ import {
   type ScramMechanism,
   scramServerSignature
 } from '@gregor/protocol'
+import type { WatchRevocation } from './revocations.ts'
 import { otherIdentity, refused, type SaslExchange, type SaslStep, wrongCredentials } from './sasl-mechanism.ts'
 import type { TokenLogin } from './token-logins.ts'
 
@@ -16,6 +17,8 @@ export interface ScramExchangeOptions {
   /** The server's part of the nonce: printable, without commas, and new for each exchange. */
   readonly nonce: string
   readonly credentialOf: (user: string) => ScramCredential | undefined
+  /** Watches the credential that `credentialOf` returns at the same moment. */
+  readonly removalOf?: (user: string) => WatchRevocation
   /** Finds a delegation token by its id; undefined = the broker has none. */
   readonly tokenOf?: ((id: string) => Promise<TokenLogin | undefined>) | undefined
   /** What an unknown user is asked to prove: it looks like a credential, and is always the same for a name. */
@@ -40,11 +43,13 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     const known = byToken ? token?.credential : credentialOf(user)
     const credential = known ?? decoyOf(user)
     const answer = formatServerFirst({ ...credential, nonce: nonce + options.nonce })
-    awaitsProof = (final) => finish(final, { first, answer, credential, isKnown: known !== undefined, token })
+    const watchRevocation = byToken ? token?.watchRevocation : options.removalOf?.(user)
+    const begun = { first, answer, credential, isKnown: known !== undefined, token, watchRevocation }
+    awaitsProof = (final) => finish(final, begun)
     return { type: 'challenge', message: Buffer.from(answer) }
   }
 
-  function finish(message: string, { first, answer, credential, isKnown, token }: Begun): SaslStep {
+  function finish(message: string, { first, answer, credential, isKnown, token, watchRevocation }: Begun): SaslStep {
     const { user } = first
     const final = parseClientFinal(message)
     if (final === undefined) return refused(`The last message is not one of ${mechanism}`, user)
@@ -57,7 +62,12 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     const proven = isScramProof(mechanism, credential.storedKey, { authMessage, proof: final.proof })
     if (!proven || !isKnown) return refused(wrongCredentials(mechanism), user)
     const signature = scramServerSignature(mechanism, credential.serverKey, authMessage)
-    const result = { type: 'authenticated', user, message: Buffer.from(`v=${signature.toString('base64')}`) } as const
+    const result = {
+      type: 'authenticated',
+      user,
+      message: Buffer.from(`v=${signature.toString('base64')}`),
+      watchRevocation
+    } as const
     return token === undefined ? result : { ...result, user: token.user, validMs: token.validMs, byToken: true }
   }
 
@@ -71,4 +81,5 @@ interface Begun {
   readonly credential: ScramCredential
   readonly isKnown: boolean
   readonly token: TokenLogin | undefined
+  readonly watchRevocation: WatchRevocation | undefined
 }

@@ -10,12 +10,14 @@ import {
   scramSalt
 } from '@gregor/protocol'
 import type { MetadataSource } from '../ports.ts'
+import { Revocations, type WatchRevocation } from './revocations.ts'
 
 /** Whom a delegation token stands for, and what its holder has to prove. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential
   readonly validMs: number
+  readonly watchRevocation: WatchRevocation
 }
 
 interface Options {
@@ -31,11 +33,14 @@ export class TokenLogins {
   readonly #options: Options
   /** Those that were used, by mechanism and id: to derive one takes milliseconds. */
   readonly #credentials = new Map<string, Promise<ScramCredential>>()
+  readonly #revocations = new Revocations()
 
   constructor(options: Options) {
     this.#options = options
     options.metadata.onDelta(({ configs }) => {
-      if (configs.some(({ type }) => type === tokenResourceType)) this.#credentials.clear()
+      const changed = configs.filter(({ type }) => type === tokenResourceType)
+      if (changed.length > 0) this.#credentials.clear()
+      for (const { name } of changed) this.#revocations.check(name)
     })
   }
 
@@ -48,7 +53,12 @@ export class TokenLogins {
     const key = `${mechanism} ${id}`
     const credential = this.#credentials.get(key) ?? this.#derive(id, mechanism)
     this.#credentials.set(key, credential)
-    return { user: principalParts(token.owner).name, credential: await credential, validMs }
+    // If the token's life is shortened, the client has to log in again to learn the new end of its session.
+    const watchRevocation = this.#revocations.watcher(
+      id,
+      () => (delegationToken(metadata.image, id)?.expiryMs ?? -Infinity) < token.expiryMs
+    )
+    return { user: principalParts(token.owner).name, credential: await credential, validMs, watchRevocation }
   }
 
   async #derive(id: string, mechanism: ScramMechanism): Promise<ScramCredential> {

@@ -17,6 +17,8 @@ export const noAuthorizer: Failure = {
  * Behavior:
  * - The active controller stores the ACLs. It answers when all live brokers decide by them, or after a second. An ACL that
  *   exists already is no error.
+ * - A host may be a range of addresses (KIP-1276), once all nodes support that. Unlike Kafka, the controller refuses a host that no
+ *   client can match, such as a host name.
  * - Without an authorizer each ACL is refused with SECURITY_DISABLED, as by a Kafka broker without one.
  *
  * Version notes:

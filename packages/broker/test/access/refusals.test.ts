@@ -37,6 +37,15 @@ const codesOf = async (harness: Harness, names: readonly string[]) =>
     partitionResponses[0]!.errorCode
   ])
 
+test('warns once about a stored ACL whose host matches no client', async () => {
+  const harness = setUp()
+  harness.cluster.replay([{ type: 'acl', acl: { ...aclFor(topic.write), host: 'app.example.com' } }])
+  await codesOf(harness, ['orders'])
+  allow(harness, topic.read)
+  await codesOf(harness, ['orders'])
+  expect(harness.logger.lines.filter((line) => line.includes('"app.example.com" matches no client'))).toHaveLength(1)
+})
+
 test('authorizer.class.name: without one everything is allowed, with one what an ACL allows', async () => {
   const open = setUp({ 'authorizer.class.name': '' })
   expect(await codesOf(open, ['orders'])).toEqual([['orders', 0]])

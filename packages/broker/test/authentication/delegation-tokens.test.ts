@@ -87,6 +87,20 @@ describe('a delegation token', () => {
     ])
   })
 
+  test.each([
+    ['is removed', removeTokenRecord(id)],
+    ['gets an earlier expiry', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
+  ])('keeps its connections when it is renewed, and loses them when it %s', async (_, record) => {
+    const { harness, connect } = await start()
+    harness.cluster.replay([tokenRecord(token())])
+    const client = await connect()
+    await scramLogin(client, byToken)
+    harness.cluster.replay([tokenRecord(token({ expiryMs: Date.now() + 2 * hourMs }))])
+    expect(await client.call(DescribeDelegationTokenApi, 3, owners)).toMatchObject({ tokens: [] })
+    harness.cluster.replay([record])
+    await client.untilClosed()
+  })
+
   test('is no way to get more tokens or to change users', async () => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])

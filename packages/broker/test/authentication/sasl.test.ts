@@ -45,9 +45,9 @@ async function start(settings: Partial<SaslSettings> = {}, ports: Partial<Broker
 
 const salt = Buffer.from('salt')
 
-async function addUser(harness: Harness, name: ScramMechanism, iterations = 4096): Promise<void> {
+async function addUser(harness: Harness, name: ScramMechanism, iterations = 4096, accountId?: string): Promise<void> {
   const keys = scramKeys(name, await saltPassword(name, 'secret', { salt, iterations }))
-  harness.cluster.replay([scramCredentialRecord('alice', name, { salt, iterations, ...keys })])
+  harness.cluster.replay([scramCredentialRecord('alice', name, { salt, iterations, accountId, ...keys })])
 }
 
 const versions = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
@@ -225,6 +225,17 @@ test('the connections of a user who is removed are closed', async () => {
   harness.cluster.replay([scramCredentialRecord('alice', 'SCRAM-SHA-512', undefined)])
   await client.untilClosed()
   expect(await topicNames(other)).toEqual([])
+})
+
+test('a new password keeps connections open, and a user who was removed and added within one update loses them', async () => {
+  const { harness, connect } = await start()
+  const client = await connect()
+  await addUser(harness, 'SCRAM-SHA-512', 4096, 'first')
+  await scramLogin(client, { mechanism: 'SCRAM-SHA-512', user: 'alice', password: 'secret' })
+  await addUser(harness, 'SCRAM-SHA-512', 4097, 'first')
+  expect(await topicNames(client)).toEqual([])
+  await addUser(harness, 'SCRAM-SHA-512', 4096, 'second')
+  await client.untilClosed()
 })
 
 describe('a login that ends', () => {

@@ -53,6 +53,6 @@ function changingCommand(acls: Command, name: string, description: string): Comm
     .argument('<principal>', `${principalHelp}; User:* = everybody`)
     .argument('<operation...>', operationHelp)
     .option('--prefix', 'all resources whose names begin with the given one')
-    .option('--host <address>', 'only from this address; * = from anywhere', '*')
+    .option('--host <address>', 'only from this IP address, or a range such as 10.0.0.0/8; * = from anywhere', '*')
     .option('--deny', 'forbid it, whatever other ACLs allow')
 }

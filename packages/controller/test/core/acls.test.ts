@@ -3,6 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { AclCreation } from '@gregor/protocol/messages/create-acls'
 import type { DeleteAclsFilter } from '@gregor/protocol/messages/delete-acls'
 import { createAcls, deleteAcls } from '../../src/core/admin/acls.ts'
+import { updateFeatures } from '../../src/core/admin/update-features.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
 const creation: AclCreation = {
@@ -96,5 +97,43 @@ describe('DeleteAcls', () => {
       [ErrorCode.INVALID_REQUEST, 0]
     ])
     expect(controller.image.acls.size).toBe(0)
+  })
+})
+
+describe('the host of an ACL', () => {
+  const range = { ...creation, host: '10.0.0.0/8' }
+  const earlier = { features: 'gregor.version=1-3' }
+
+  test.each(['', 'app.example.com', '10.0.0.*', '10.0.0.0/33'])('is refused if it is "%s"', (host) => {
+    const controller = new CoreHarness()
+    expect(create(controller, { ...creation, host })).toEqual([
+      { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: expect.stringContaining('matches no client') }
+    ])
+    expect(controller.image.acls.size).toBe(0)
+  })
+
+  test('cannot be a range while a broker would not apply it', () => {
+    const controller = new CoreHarness()
+    controller.register(2, earlier)
+    expect(create(controller, range, creation)).toMatchObject([
+      { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: expect.stringContaining('Broker 2 runs a version') },
+      { errorCode: ErrorCode.NONE }
+    ])
+    expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
+  })
+
+  test('keeps earlier versions out of the cluster until all ranges are removed', () => {
+    const controller = new CoreHarness()
+    const featureUpdates = [
+      { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }
+    ]
+    const lower = () =>
+      controller.ask((state) => updateFeatures(state, { featureUpdates, validateOnly: false, timeoutMs: 1000 }))
+    expect(create(controller, range)).toMatchObject([{ errorCode: ErrorCode.NONE }])
+    expect(controller.register(2, earlier).type).not.toBe('registered')
+    expect(lower().errorMessage).toContain('There are ACLs for address ranges')
+    remove(controller, everything)
+    expect(lower().errorCode).toBe(ErrorCode.NONE)
+    expect(controller.register(2, earlier).type).toBe('registered')
   })
 })

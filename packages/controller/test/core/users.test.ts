@@ -1,5 +1,12 @@
 import { describe, expect, test } from '@jest/globals'
-import { scramCredential, scramMechanismsOf, scramSecret, scramUsers } from '@gregor/metadata'
+import {
+  delegationTokens,
+  scramCredential,
+  scramMechanismsOf,
+  scramSecret,
+  scramUsers,
+  tokenRecord
+} from '@gregor/metadata'
 import { ErrorCode, scramKeys } from '@gregor/protocol'
 import type { ScramCredentialUpsertion } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { alterUserScramCredentials } from '../../src/core/admin/alter-user-scram-credentials.ts'
@@ -44,12 +51,40 @@ describe('users', () => {
     expect(scramCredential(image, 'Bob, =', 'SCRAM-SHA-512')).toEqual({
       salt,
       iterations: 4096,
+      accountId: expect.any(String),
       ...scramKeys('SCRAM-SHA-512', saltedPassword)
     })
     const secret = scramSecret(image)
     expect(secret).toHaveLength(32)
     users.alter([upsertion('eve')])
     expect(scramSecret(image)).toEqual(secret)
+  })
+
+  test('keep their account id with a new password, and get another when they are added again', () => {
+    const users = new Users()
+    const idAfter = (iterations: number) => {
+      users.alter([upsertion('alice', { iterations })])
+      return scramCredential(users.controller.image, 'alice', 'SCRAM-SHA-512')!.accountId
+    }
+    const first = idAfter(4096)
+    expect(idAfter(8192)).toBe(first)
+    users.alter([], [{ name: 'alice', mechanism: 2 }])
+    expect(idAfter(4096)).not.toBe(first)
+  })
+
+  test('lose their delegation tokens with their last credential', () => {
+    const users = new Users()
+    const token = { requester: 'User:alice', renewers: [], issuedMs: 0, expiryMs: 2 ** 50, maxMs: 2 ** 50 }
+    const records = ['alice', 'bob'].map((id) => tokenRecord({ ...token, id, owner: `User:${id}` }))
+    users.controller.ask(() => ({ records, response: undefined }))
+    const tokenIds = () => delegationTokens(users.controller.image).map(({ id }) => id)
+    users.alter([upsertion('alice')])
+    users.alter([upsertion('alice', { mechanism: 1 })], [{ name: 'alice', mechanism: 2 }])
+    users.alter([upsertion('alice')])
+    users.alter([], [{ name: 'alice', mechanism: 1 }])
+    expect(tokenIds()).toEqual(['alice', 'bob'])
+    users.alter([], [{ name: 'alice', mechanism: 2 }])
+    expect(tokenIds()).toEqual(['bob'])
   })
 
   test('are removed', () => {

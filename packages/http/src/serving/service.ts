@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/broker'
-import { brokerPrincipal } from '@gregor/metadata'
+import { brokerPrincipal, scramResourceType } from '@gregor/metadata'
 import { Admission } from '../access/admission.ts'
 import { checkBrowserRules, isOfConsole } from '../access/browser-rules.ts'
 import type { Arrival, KafkaListener } from '../access/listeners.ts'
@@ -36,7 +36,7 @@ export interface HttpServiceOptions {
 
 /** How long requests, and then parts, may take to end when the node stops. */
 const graceMs = 1000
-/** How soon a request ends after its login has. */
+/** How soon a request ends after its login has expired. */
 const loginCheckMs = 1000
 
 /** Serves the routes of one node: finds the route, admits the client, calls the handler. */
@@ -46,6 +46,8 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
+  /** Each ends a request in progress if its login is no longer valid. */
+  readonly #loginChecks = new Set<() => void>()
   readonly #admission: Admission
   readonly #relay: Relay
   readonly #callers: Callers
@@ -78,6 +80,9 @@ export class HttpService {
     this.#admission = new Admission(options)
     this.#bodies = new Bodies(this.node)
     this.#log = new LogLimiter(node.logger, node.clock)
+    node.metadata.onDelta(({ configs }) => {
+      if (configs.some(({ type }) => type === scramResourceType)) for (const check of this.#loginChecks) check()
+    })
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
   }
 
@@ -158,7 +163,7 @@ export class HttpService {
     this.#checkServing(route)
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
     requirePlainBody(incoming.headers)
-    if (visit.isValid !== undefined) this.#endWithLogin(incoming, visit.isValid)
+    if (visit.isValid !== undefined) this.#endWithLogin(incoming, route, visit.isValid)
     const request = this.#requestOf(incoming, match, { client: visit.client, isForwarded: false })
     visits.set(request, visit)
     return request
@@ -185,14 +190,20 @@ export class HttpService {
     )
   }
 
-  #endWithLogin({ end }: Incoming, isValid: () => boolean): void {
+  #endWithLogin({ end }: Incoming, route: Route, isValid: () => boolean): void {
     const { scheduler } = this.node
     const check = (): void => {
+      timer.cancel()
       if (isValid()) timer = scheduler.after(loginCheckMs, check)
       else end.abort()
     }
     let timer = scheduler.after(loginCheckMs, check)
-    onAbort(end.signal, () => timer.cancel())
+    // A change in the console may be the one that ends the login, and its response should still arrive.
+    if (route.method === 'GET' || !isOfConsole(route)) this.#loginChecks.add(check)
+    onAbort(end.signal, () => {
+      timer.cancel()
+      this.#loginChecks.delete(check)
+    })
   }
 
   #countStream({ end }: Incoming): void {

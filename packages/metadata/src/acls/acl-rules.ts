@@ -1,5 +1,5 @@
 import { type Acl, AclOperation, AclPatternType, AclPermission, wildcard, wildcardPrincipal } from './acl.ts'
-import { normalHost } from './host.ts'
+import { hostMatcher } from './host-pattern.ts'
 
 /** What holds besides the ACLs. */
 export interface AclDefaults {
@@ -36,8 +36,10 @@ export interface AclDecision {
   readonly rule: DecidingRule
 }
 
-/** An ACL with its host in normal form. */
-type Rule = Acl
+interface Rule extends Acl {
+  readonly acl: Acl
+  readonly matchesHost: (client: string) => boolean
+}
 
 /** The ACLs of one pattern, by principal. */
 type Rules = ReadonlyMap<string, readonly Rule[]>
@@ -80,8 +82,10 @@ export class AclRules {
 
   constructor(acls: Iterable<Acl>, defaults: AclDefaults) {
     this.#defaults = defaults
+    const matchers = new Map<string, Rule['matchesHost']>()
     for (const acl of acls) {
-      entryOf(this.#types, acl.resourceType, () => new TypeRules()).add({ ...acl, host: normalHost(acl.host) })
+      const matchesHost = entryOf(matchers, acl.host, () => hostMatcher(acl.host))
+      entryOf(this.#types, acl.resourceType, () => new TypeRules()).add({ ...acl, acl, matchesHost })
     }
   }
 
@@ -93,11 +97,11 @@ export class AclRules {
       isCovered = true
       for (const rule of rulesFor(rules, actor)) {
         if (!concerns(rule, action.operation)) continue
-        if (rule.permission === AclPermission.deny) return { allowed: false, rule }
+        if (rule.permission === AclPermission.deny) return { allowed: false, rule: rule.acl }
         allow ??= rule
       }
     }
-    if (allow !== undefined) return { allowed: true, rule: allow }
+    if (allow !== undefined) return { allowed: true, rule: allow.acl }
     if (isCovered || !this.#defaults.allowsWithoutAcl) return { allowed: false, rule: 'no ACL allows it' }
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
@@ -128,7 +132,7 @@ export class AclRules {
 function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
   const own = rules.get(principal) ?? []
   const everybody = principal === wildcardPrincipal ? [] : (rules.get(wildcardPrincipal) ?? [])
-  return [...own, ...everybody].filter((rule) => rule.host === wildcard || rule.host === host)
+  return [...own, ...everybody].filter((rule) => rule.matchesHost(host))
 }
 
 const isSameOperation = (rule: Rule, operation: number): boolean =>

@@ -47,7 +47,7 @@ export interface Acl {
   readonly patternType: number
   /** Type and name: `User:alice`. */
   readonly principal: string
-  /** An address, or `*`. */
+  /** An address, a range of addresses (KIP-1276), or `*`. */
   readonly host: string
   readonly operation: number
   readonly permission: number

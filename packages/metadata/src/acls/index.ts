@@ -11,4 +11,5 @@ export {
 export { type AclFilter, aclFilterOf, isKnownFilter, isOf, matchesAcl, removedAcl } from './acl-filter.ts'
 export { type AclDecision, type AclDefaults, AclRules, superUsersOf } from './acl-rules.ts'
 export { isAddress, normalHost } from './host.ts'
+export { hostProblem, isHostRange } from './host-pattern.ts'
 export { anonymousPrincipal, brokerPrincipal, principalParts, principalText } from './principals.ts'

@@ -6,7 +6,10 @@ import {
   AclPermission,
   AclResourceType,
   aclText,
+  aclVersion,
   clusterResourceName,
+  hostProblem,
+  isHostRange,
   isKnownFilter,
   isOf,
   matchesAcl,
@@ -20,6 +23,7 @@ import type {
   DeleteAclsRequest,
   DeleteAclsResponseInput
 } from '@gregor/protocol/messages/delete-acls'
+import { raiseFeature } from '../feature-levels.ts'
 import { type Outcome, requestRecordsMax } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
@@ -34,21 +38,25 @@ const invalid = (errorMessage: string): AclResult => ({ errorCode: ErrorCode.INV
 const tooMany = invalid(`One request changes at most ${requestRecordsMax} ACLs`)
 
 /** CreateAcls (30): the valid ones take effect together. One that exists already is no error. */
-export function createAcls(
-  { image }: ControllerState,
-  { creations }: CreateAclsRequest
-): Outcome<CreateAclsResponseInput> {
+export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponseInput> {
+  const rangeSupport = raiseFeature(state, aclVersion, 1)
+  let featureRecords: readonly MetadataRecord[] = []
   const added = new Map<string, Acl>()
   const results = creations.map((creation) => {
     const problem = problemOf(creation)
     if (problem !== undefined) return invalid(problem)
+    if (isHostRange(creation.host)) {
+      if ('code' in rangeSupport) return { errorCode: rangeSupport.code, errorMessage: rangeSupport.message }
+      featureRecords = rangeSupport
+    }
     const acl = aclOf(creation)
     const text = aclText(acl)
-    if (!image.acls.has(text)) added.set(text, acl)
+    if (!state.image.acls.has(text)) added.set(text, acl)
     return done
   })
   if (added.size > requestRecordsMax) return { records: [], response: { results: creations.map(() => tooMany) } }
-  return { records: Array.from(added.values(), (acl): MetadataRecord => ({ type: 'acl', acl })), response: { results } }
+  const aclRecords = Array.from(added.values(), (acl): MetadataRecord => ({ type: 'acl', acl }))
+  return { records: [...featureRecords, ...aclRecords], response: { results } }
 }
 
 /** DeleteAcls (31): removes what matches any filter, all together. */
@@ -90,7 +98,7 @@ function problemOf(creation: AclCreation): string | undefined {
   if (!principal.includes(':')) {
     return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
   }
-  return undefined
+  return hostProblem(creation.host)
 }
 
 function aclOf({ resourcePatternType: patternType, permissionType: permission, ...rest }: AclCreation): Acl {

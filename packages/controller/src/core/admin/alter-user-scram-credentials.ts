@@ -1,8 +1,12 @@
 import { groupBy } from '@gregor/base'
 import {
+  delegationTokens,
   type MetadataRecord,
+  principalText,
+  removeTokenRecord,
   scramCredential,
   scramCredentialRecord,
+  scramMechanismsOf,
   scramSecret,
   scramSecretRecord
 } from '@gregor/metadata'
@@ -27,8 +31,8 @@ export function alterUserScramCredentials(
   const byUser = groupBy<Change, string>([...deletions, ...upsertions], ({ name }) => name)
   const records: MetadataRecord[] = []
   const results = Array.from(byUser, ([user, changes]) => {
-    const found = recordsOf(state, changes)
-    if (!('code' in found)) records.push(...found)
+    const found = recordsOf(state, changes, context)
+    if (!('code' in found)) records.push(...found, ...orphanedTokenRecords(state, user, changes))
     const { code, message } = 'code' in found ? found : { code: ErrorCode.NONE, message: null }
     return { user, errorCode: code, errorMessage: message }
   })
@@ -44,7 +48,21 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-function recordsOf({ image }: ControllerState, changes: readonly Change[]): MetadataRecord[] | Refusal {
+/** A user who loses the last credential also loses the delegation tokens, which would still log that user in. */
+function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
+  const isRemoved =
+    changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length
+  if (!isRemoved) return []
+  return delegationTokens(image)
+    .filter(({ owner }) => owner === principalText('User', user))
+    .map(({ id }) => removeTokenRecord(id))
+}
+
+function recordsOf(
+  { image }: ControllerState,
+  changes: readonly Change[],
+  { random }: Pick<OperationContext, 'random'>
+): MetadataRecord[] | Refusal {
   const records: MetadataRecord[] = []
   const seen = new Set<ScramMechanism>()
   for (const change of changes) {
@@ -61,7 +79,9 @@ function recordsOf({ image }: ControllerState, changes: readonly Change[]): Meta
       const { iterations, salt, saltedPassword } = change
       if (iterations < scramIterations.min) return unacceptable('Too few iterations')
       if (iterations > scramIterations.max) return unacceptable('Too many iterations')
-      const credential = { salt, iterations, ...scramKeys(mechanism, saltedPassword) }
+      const previous = scramCredential(image, name, mechanism)
+      const accountId = previous === undefined ? Buffer.from(random.bytes(8)).toString('hex') : previous.accountId
+      const credential = { salt, iterations, accountId, ...scramKeys(mechanism, saltedPassword) }
       records.push(scramCredentialRecord(name, mechanism, credential))
     } else if (scramCredential(image, name, mechanism) === undefined) {
       const unknown = 'Attempt to delete a user credential that does not exist'

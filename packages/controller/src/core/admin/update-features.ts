@@ -1,4 +1,12 @@
-import { featureRecord, features, finalizedLevel, gregorVersion, type MetadataRecord } from '@gregor/metadata'
+import {
+  aclVersion,
+  isHostRange,
+  featureRecord,
+  features,
+  finalizedLevel,
+  gregorVersion,
+  type MetadataRecord
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   FeatureUpdateKey,
@@ -85,6 +93,9 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   }
   const needed = feature === gregorVersion && level < tierLevel ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
+  if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
+    return 'There are ACLs for address ranges, which that version would not apply. Remove them first.'
+  }
   const hindrance = whatHinders(state, feature, level)
   if (hindrance === undefined) return [featureRecord(feature, level)]
   const { node, levels, remedy } = hindrance
