@@ -79,7 +79,7 @@ const server = createServer((request, response) => {
     response.writeHead(500).end()
   })
 })
-server.listen(port, () => console.log(`Open http://localhost:${port}`))
+server.listen(port, '127.0.0.1', () => console.log(`Open http://localhost:${port}`))
 
 async function stop() {
   server.close()

@@ -5,7 +5,7 @@ function compiled(...beginnings) {
 
 const core = compiled(
   '(?:base|config|protocol|log)/',
-  'tls/(?!forge|jks|pkcs12)',
+  'tls/(?!jks|pkcs12)',
   'metadata/(?:acls|balance/copy-bytes)',
   'migrate/(?:marker|io/(?:start|markers|gregor-folder|scan-file))',
   'broker/network/log-limiter',

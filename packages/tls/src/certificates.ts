@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { asError } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { readPemStore } from './pem-store.ts'
-import type { Identity, StoreContent } from './store-content.ts'
+import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
 /** Kafka's keys that say where keys and certificates are. Clients have the same. */
@@ -108,16 +108,13 @@ const jceksMagic = 0xcececece
 const sequenceTag = 0x30
 
 /** Opens a store by its content: users' `ssl.keystore.type` is often wrong, since Java overlooks that, too. */
-async function openStore(
-  bytes: Buffer,
-  passwords: { readonly store: string | undefined; readonly key: string | undefined }
-): Promise<StoreContent> {
+async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<StoreContent> {
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
   if (magic === jksMagic) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)
   if (magic === jceksMagic) {
     throw new StoreError('is in JCEKS: convert it with keytool -importkeystore -deststoretype pkcs12')
   }
-  if (bytes[0] === sequenceTag) return (await import('./pkcs12-store.ts')).readPkcs12Store(bytes, passwords.store)
+  if (bytes[0] === sequenceTag) return (await import('./pkcs12-store.ts')).readPkcs12Store(bytes, passwords)
   const text = bytes.toString()
   if (!text.includes('-----BEGIN ')) throw new StoreError('is no store in PEM, PKCS12 or JKS')
   if (passwords.store !== undefined) {

@@ -9,15 +9,33 @@ export interface DerValue {
 /** The values that follow each other in `bytes`, such as the content of a sequence. Throws a RangeError when it is no DER. */
 export function derValues(bytes: Buffer): DerValue[] {
   const found: DerValue[] = []
-  for (let at = 0; at < bytes.length;) {
-    const { start, length } = lengthAt(bytes, at + 1)
-    const end = start + length
-    if (end > bytes.length) throw new RangeError('a value is longer than what it is in')
-    found.push({ tag: bytes[at]!, content: bytes.subarray(start, end), whole: bytes.subarray(at, end) })
-    at = end
-  }
+  for (let at = 0; at < bytes.length; at += found.at(-1)!.whole.length) found.push(firstValue(bytes.subarray(at)))
   return found
 }
+
+const constructed = 0x20
+const indefiniteLength = 0x80
+
+/** The value at the beginning of `bytes`. Key stores may be in BER, where two zeros can end a value in place of a length. */
+export function firstValue(bytes: Buffer): DerValue {
+  const tag = bytes.readUInt8(0)
+  if (bytes[1] === indefiniteLength) {
+    let end = 2
+    while (bytes.readUInt16BE(end) !== 0) end += firstValue(bytes.subarray(end)).whole.length
+    return { tag, content: bytes.subarray(2, end), whole: bytes.subarray(0, end + 2) }
+  }
+  const { start, length } = lengthAt(bytes, 1)
+  const end = start + length
+  if (end > bytes.length) throw new RangeError('a value is longer than what it is in')
+  return { tag, content: bytes.subarray(start, end), whole: bytes.subarray(0, end) }
+}
+
+/** The bytes of an octet string, which BER may split into pieces. */
+export function octetsOf({ tag, content }: DerValue): Buffer {
+  return (tag & constructed) === 0 ? content : Buffer.concat(derValues(content).map(octetsOf))
+}
+
+export const integerOf = ({ content }: DerValue): number => content.readUIntBE(0, content.length)
 
 /** Below 128 the length is one byte; else that byte counts the bytes of the length. */
 function lengthAt(bytes: Buffer, at: number): { readonly start: number; readonly length: number } {

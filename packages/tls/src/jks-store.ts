@@ -1,20 +1,20 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { decrypt, type KeyEntry, parseJks } from 'jks-js'
-import type { Identity, StoreContent } from './store-content.ts'
+import { createPrivateKey, hash, X509Certificate } from 'node:crypto'
+import { type KeyEntry, parseJks } from 'jks-js'
+import { derValues, firstValue } from './der.ts'
+import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
 /** Reads Java's own format. Without a password nothing checks that the store is unchanged, as in Java. */
-export function readJksStore(
-  bytes: Buffer,
-  passwords: { readonly store: string | undefined; readonly key: string | undefined }
-): StoreContent {
+export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreContent {
   const entries = attempt('ssl.keystore.password or ssl.truststore.password', () =>
     parseJks(bytes, passwords.store ?? '')
   )
   const open = ({ protectedPrivateKey, chain }: KeyEntry): Identity => ({
-    key: createPrivateKey(
-      attempt('ssl.key.password', () => decrypt(protectedPrivateKey, passwords.key ?? passwords.store ?? ''))
-    ),
+    key: createPrivateKey({
+      key: decryptKey(protectedPrivateKey, passwords.key ?? passwords.store ?? ''),
+      format: 'der',
+      type: 'pkcs8'
+    }),
     chain: chain.map(({ value }) => new X509Certificate(value))
   })
   return {
@@ -25,6 +25,27 @@ export function readJksStore(
       return certificate === undefined ? [] : [new X509Certificate(certificate.value)]
     })
   }
+}
+
+const sha1Bytes = 20
+
+/**
+ * Undoes the JDK's key protection: a salt, the key XORed with a chain of SHA-1 hashes, and a checksum. The library would refuse keys
+ * other than RSA, DSA and EC.
+ */
+function decryptKey(protectedKey: Buffer, password: string): Buffer {
+  const { content } = derValues(firstValue(protectedKey).content)[1]!
+  const secret = Buffer.from(password, 'utf16le').swap16()
+  const hashed = (bytes: Buffer): Buffer => hash('sha1', Buffer.concat([secret, bytes]), 'buffer')
+  const key = Buffer.from(content.subarray(sha1Bytes, -sha1Bytes))
+  let stream = content.subarray(0, sha1Bytes)
+  for (let at = 0; at < key.length; at++) {
+    if (at % sha1Bytes === 0) stream = hashed(stream)
+    key[at]! ^= stream[at % sha1Bytes]!
+  }
+  if (!hashed(key).equals(content.subarray(-sha1Bytes)))
+    throw new StoreError('cannot be opened: ssl.key.password is wrong')
+  return key
 }
 
 /** The library tells a wrong password and a damaged file alike. */

@@ -1,64 +1,112 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
-import { forge } from './forge.ts'
-import { identityOf, type StoreContent } from './store-content.ts'
+import { type DerValue, derValues, firstValue, octetsOf, oidText } from './der.ts'
+import { decrypt, macFits } from './pkcs12-crypto.ts'
+import { type Identity, identityOf, type StoreContent, type StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Java's mark of a certificate that is trusted, and not only part of a chain. */
-const trustedMark = '2.16.840.1.113894.746875.1.1'
-forge.pki.oids[trustedMark] = 'trustedKeyUsage'
+const Oid = {
+  data: '1.2.840.113549.1.7.1',
+  keyBag: '1.2.840.113549.1.12.10.1.1',
+  encryptedKeyBag: '1.2.840.113549.1.12.10.1.2',
+  certificateBag: '1.2.840.113549.1.12.10.1.3',
+  /** Links a key and its certificate. */
+  localKeyId: '1.2.840.113549.1.9.21',
+  /** Java's mark of a certificate that is trusted, and not only part of a chain. */
+  trusted: '2.16.840.1.113894.746875.1.1'
+} as const
 
-type Bag = forge.pkcs12.Bag
+interface Bag {
+  readonly type: string
+  readonly value: DerValue
+  readonly attributes: ReadonlySet<string>
+}
 
-/** Version and content; a checksum follows. */
-const contentParts = 2
+const fieldsOf = ({ content }: DerValue): DerValue[] => derValues(content)
 
 /**
- * Reads PKCS12, also in the encryption of old JDKs, which OpenSSL refuses. Node could open such a file by itself, but would trust
- * every certificate in it.
+ * Reads PKCS12 (RFC 7292), also in the encryption of old JDKs, which OpenSSL refuses. Node could open a newer file by itself, but
+ * would trust every certificate in it. Entries other than private keys and certificates are ignored.
  */
-export function readPkcs12Store(bytes: Buffer, password: string | undefined): StoreContent {
-  const bags = openBags(bytes, password ?? '')
+export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): StoreContent {
+  const bags = openBags(bytes, passwords.store)
+  const keyBags = bags.filter(({ type }) => type === Oid.keyBag || type === Oid.encryptedKeyBag)
   const entries = bags
-    .filter(({ type }) => type === forge.pki.oids['certBag'])
-    .map((bag) => ({ bag, certificate: certificateOf(bag) }))
+    .filter(({ type }) => type === Oid.certificateBag)
+    .map(({ value, attributes }) => ({
+      attributes,
+      certificate: new X509Certificate(octetsOf(fieldsOf(fieldsOf(value)[1]!)[0]!))
+    }))
   const certificates = entries.map(({ certificate }) => certificate)
-  const identities = bags.flatMap((bag) => {
-    const key = keyOf(bag)
-    const identity = key && identityOf(key, certificates)
-    return identity === undefined ? [] : [identity]
-  })
-  const marked = entries.filter(({ bag }) => 'trustedKeyUsage' in bag.attributes).map(({ certificate }) => certificate)
-  // Other tools than Java set no marks: then all are meant, unless they belong to a key.
-  const unmarked = identities.length === 0 && marked.length === 0 ? certificates : []
+  const identities = (): Identity[] => keyBags.flatMap((bag) => identityOf(openKey(bag, passwords), certificates) ?? [])
+  const having = (attribute: string): X509Certificate[] =>
+    entries.filter(({ attributes }) => attributes.has(attribute)).map(({ certificate }) => certificate)
+  const marked = having(Oid.trusted)
+  // Other tools than Java set no marks: then all are meant, unless the store has a key.
+  if (keyBags.length === 0) return { identities, trusted: marked.length > 0 ? marked : certificates }
+  // As in Java, the certificate of a key is trusted, and not those who signed it.
+  const linked = having(Oid.localKeyId)
   return {
-    identities: () => identities,
-    trusted: [...marked, ...unmarked, ...identities.flatMap(({ chain }) => chain.slice(0, 1))]
+    identities,
+    trusted: [...marked, ...(linked.length > 0 ? linked : identities().map(({ chain }) => chain[0]!))]
   }
 }
 
-function openBags(bytes: Buffer, password: string): Bag[] {
+function openBags(bytes: Buffer, password: string | undefined): Bag[] {
+  const { content, macData } = openEnvelope(bytes)
   try {
-    const store = forge.asn1.fromDer(forge.util.createBuffer(bytes.toString('latin1')))
-    // Without its checksum, which takes as long. A wrong password also shows when the content is decrypted.
-    const content = { ...store, value: store.value.slice(0, contentParts) as forge.asn1.Asn1[] }
-    return forge.pkcs12.pkcs12FromAsn1(content, password).safeContents.flatMap(({ safeBags }) => safeBags)
+    return fieldsOf(derValues(content)[0]!).flatMap((part) => bagsOf(part, password ?? ''))
   } catch (cause) {
-    throw new StoreError('cannot be opened: its password is wrong, or it is no key store in PEM, PKCS12 or JKS', {
-      cause
-    })
+    if (cause instanceof StoreError) throw cause
+    // The checksum takes as long as the decryption, so it only serves to explain a failure.
+    if (macData !== undefined && macFits(macData, content, password ?? '') === true) {
+      throw new StoreError('cannot be read, although its password is right: convert it to PEM', { cause })
+    }
+    const why =
+      password === undefined ? 'it has a password, and none is set' : 'its password is wrong, or the file is damaged'
+    throw new StoreError(`cannot be opened: ${why}`, { cause })
   }
 }
 
-/** The library knows RSA only, and leaves other kinds as they are. */
-function certificateOf({ cert, asn1 }: Bag): X509Certificate {
-  return new X509Certificate(derOf(cert === undefined || cert === null ? asn1 : forge.pki.certificateToAsn1(cert)))
+function openEnvelope(bytes: Buffer): { readonly content: Buffer; readonly macData: DerValue | undefined } {
+  try {
+    const [, info, macData] = fieldsOf(firstValue(bytes))
+    const [type, wrapped] = fieldsOf(info!)
+    if (oidText(type!.content) !== Oid.data) throw new Error('unknown content type')
+    return { content: octetsOf(fieldsOf(wrapped!)[0]!), macData }
+  } catch (cause) {
+    throw new StoreError('is incomplete, or is no store in PEM, PKCS12 or JKS', { cause })
+  }
 }
 
-function keyOf({ type, key, asn1 }: Bag): KeyObject | undefined {
-  const { keyBag, pkcs8ShroudedKeyBag } = forge.pki.oids
-  if (type !== keyBag && type !== pkcs8ShroudedKeyBag) return undefined
-  const info = key === undefined || key === null ? asn1 : forge.pki.wrapRsaPrivateKey(forge.pki.privateKeyToAsn1(key))
-  return createPrivateKey({ key: derOf(info), format: 'der', type: 'pkcs8' })
+function bagsOf(part: DerValue, password: string): Bag[] {
+  const [type, wrapped] = fieldsOf(part)
+  const [content] = fieldsOf(wrapped!)
+  const plain = oidText(type!.content) === Oid.data ? octetsOf(content!) : decryptPart(content!, password)
+  return fieldsOf(firstValue(plain)).map((bag) => {
+    const [bagType, value, attributes] = fieldsOf(bag)
+    const ids = (attributes ? fieldsOf(attributes) : []).map((attribute) => oidText(fieldsOf(attribute)[0]!.content))
+    return { type: oidText(bagType!.content), value: fieldsOf(value!)[0]!, attributes: new Set(ids) }
+  })
 }
 
-const derOf = (value: forge.asn1.Asn1): Buffer => Buffer.from(forge.asn1.toDer(value).getBytes(), 'latin1')
+function decryptPart(encryptedData: DerValue, password: string): Buffer {
+  const [, algorithm, data] = fieldsOf(fieldsOf(encryptedData)[1]!)
+  return decrypt(algorithm!, octetsOf(data!), password)
+}
+
+/** keytool ignores -keypass for PKCS12, so many files set an ssl.key.password that the key does not have. */
+function openKey({ type, value }: Bag, passwords: StorePasswords): KeyObject {
+  const read = (key: Buffer): KeyObject => createPrivateKey({ key, format: 'der', type: 'pkcs8' })
+  if (type === Oid.keyBag) return read(value.whole)
+  const [algorithm, data] = fieldsOf(value)
+  let cause: unknown
+  for (const password of new Set([passwords.store ?? '', passwords.key ?? passwords.store ?? ''])) {
+    try {
+      return read(decrypt(algorithm!, octetsOf(data!), password))
+    } catch (error) {
+      if (error instanceof StoreError) throw error
+      cause = error
+    }
+  }
+  throw new StoreError('has a key that neither ssl.keystore.password nor ssl.key.password opens', { cause })
+}

@@ -1,14 +1,19 @@
-import { RE2JS, RE2JSException } from 're2js'
+import { asError } from '@gregor/base'
+import { RE2JS } from 're2js'
+import { translateJavaPattern } from './java-pattern.ts'
 
 /** The principal's name for a certificate's; undefined when no rule fits. */
 export type NameMapping = (subject: string) => string | undefined
 
-/** `RULE:pattern/replacement/[L|U]`, where a slash inside is `\/`; then a comma or the end. */
-const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/y
+/** `RULE:pattern/replacement/[L|U]`, where a slash inside is `\/`; then a comma or the end. Kafka ignores empty rules. */
+const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))?\s*(?:,|$)/y
+
+/** What Java takes for the end of a line. */
+const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
  * Compiles `ssl.principal.mapping.rules` (KIP-371): the first rule whose pattern matches the whole name decides. Throws an Error
- * that names the rule which is wrong. Java's patterns work, except for those that RE2 does not have, such as `(?=…)`.
+ * that names the rule which is wrong. A rule gives the same name as in Kafka, or is refused.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []
@@ -20,11 +25,14 @@ export function compileMappingRules(text: string): NameMapping {
         `"${text.slice(at).trim()}" is no rule: use RULE:pattern/replacement/, with L or U behind it, or DEFAULT`
       )
     }
-    const [, isDefault, pattern = '', replacement = '', letters] = found
-    rules.push(isDefault === undefined ? compileRule({ pattern, replacement, letters }) : (subject) => subject)
+    const [, isDefault, pattern, replacement = '', letters] = found
+    if (isDefault !== undefined) rules.push(wholeName)
+    else if (pattern !== undefined) rules.push(compileRule({ pattern, replacement, letters }))
   }
   return (subject) => {
     for (const rule of rules) {
+      // At line breaks `.` and `$` differ from Java's, so that another rule than in Kafka could decide.
+      if (rule !== wholeName && lineBreak.test(subject)) return undefined
       const name = rule(subject)
       if (name !== undefined) return name
     }
@@ -32,32 +40,71 @@ export function compileMappingRules(text: string): NameMapping {
   }
 }
 
+const wholeName: NameMapping = (subject) => subject
+
 function compileRule(rule: {
   readonly pattern: string
   readonly replacement: string
   readonly letters: string | undefined
 }): NameMapping {
   const { pattern, replacement, letters } = rule
-  const compiled = compile(pattern)
-  const missing = Array.from(replacement.matchAll(/(?<!\\)\$(\d)/g), ([, group]) => Number(group)).find(
-    (group) => group > compiled.groupCount()
-  )
-  if (missing !== undefined) throw new Error(`the pattern ${pattern} has no group ${missing}`)
-  const template = replacement.replaceAll(String.raw`\/`, '/')
+  const compiled = compilePattern(pattern)
+  const parts = parseReplacement(replacement, compiled)
   return (subject) => {
-    if (!compiled.matches(subject)) return undefined
-    const name = compiled.matcher(subject).replaceAll(template)
+    if (!compiled.regex.matches(subject)) return undefined
+    const name = replaceAll(subject, compiled.regex, parts)
     if (letters === 'L') return name.toLowerCase()
     return letters === 'U' ? name.toUpperCase() : name
   }
 }
 
-function compile(pattern: string): RE2JS {
+interface CompiledPattern {
+  readonly pattern: string
+  readonly regex: RE2JS
+  readonly groupNumbers: ReadonlyMap<string, number>
+}
+
+function compilePattern(pattern: string): CompiledPattern {
   try {
-    return RE2JS.compile(pattern)
-  } catch (error) {
-    if (error instanceof RE2JSException)
-      throw new Error(`the pattern ${pattern} does not work here: ${error.message}`, { cause: error })
-    throw error
+    const { source, groupNumbers } = translateJavaPattern(pattern)
+    return { pattern, regex: RE2JS.compile(source), groupNumbers }
+  } catch (cause) {
+    throw new Error(`the pattern ${pattern} does not work here: ${asError(cause).message}`, { cause })
   }
+}
+
+/** Literal text, or the number of a group. */
+type ReplacementPart = string | number
+
+/**
+ * Reads the syntax of Java's Matcher.replaceAll: `$1`, `${name}`, and a backslash before a literal character. For a group that does
+ * not exist, Kafka would refuse all clients or give all of them the same name.
+ */
+function parseReplacement(replacement: string, { pattern, regex, groupNumbers }: CompiledPattern): ReplacementPart[] {
+  const groupCount = regex.groupCount()
+  const tokens = replacement.matchAll(/\\(.)|\$(\d+)|\$\{(\w+)\}|./gsu)
+  return [...tokens].flatMap(([token, escaped, digits, name]): ReplacementPart[] => {
+    if (token === '$') throw new Error(`in the replacement ${replacement}, $ must be followed by a number or by {name}`)
+    if (digits === undefined && name === undefined) return [escaped ?? token]
+    // Digits belong to the number as long as there is such a group: with one group, $10 is group 1 and a zero.
+    let length = digits?.length ?? 0
+    while (length > 1 && Number(digits!.slice(0, length)) > groupCount) length--
+    const group = digits === undefined ? groupNumbers.get(name!) : Number(digits.slice(0, length))
+    if (group === undefined || group > groupCount)
+      throw new Error(`the pattern ${pattern} has no group ${name ?? group}`)
+    return [group, digits?.slice(length) ?? '']
+  })
+}
+
+/** As in Kafka, every match is replaced. The first need not be the whole name, and an empty one at the end counts, too. */
+function replaceAll(subject: string, regex: RE2JS, parts: readonly ReplacementPart[]): string {
+  const matcher = regex.matcher(subject)
+  let result = ''
+  let end = 0
+  while (matcher.find()) {
+    result += subject.slice(end, matcher.start())
+    for (const part of parts) result += typeof part === 'string' ? part : (matcher.group(part) ?? '')
+    end = matcher.end()
+  }
+  return result + subject.slice(end)
 }

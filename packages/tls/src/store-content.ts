@@ -6,6 +6,12 @@ export interface Identity {
   readonly chain: readonly X509Certificate[]
 }
 
+export interface StorePasswords {
+  readonly store: string | undefined
+  /** That of the private key, if it has its own. */
+  readonly key: string | undefined
+}
+
 /** What a store has, whatever its format. */
 export interface StoreContent {
   /** Its private keys, which a store of trusted certificates need not open. */

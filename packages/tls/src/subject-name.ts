@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import type { X509Certificate } from 'node:crypto'
 import { type DerValue, derValues, oidText } from './der.ts'
 
@@ -37,15 +38,26 @@ function partText({ content }: DerValue): string {
       const [type, value] = derValues(attribute.content)
       const oid = oidText(type!.content)
       const name = shortNames.get(oid)
-      return name === undefined
-        ? `${oid}=#${value!.whole.toString('hex')}`
-        : `${name}=${escaped(value!.content.toString())}`
+      const text = name === undefined ? undefined : textOf(value!)
+      return `${name ?? oid}=${text === undefined ? `#${value!.whole.toString('hex')}` : escaped(text)}`
     })
     .join('+')
+}
+
+const bmpStringTag = 0x1e
+/** UTF8String, PrintableString, T61String, IA5String and GeneralString. */
+const byteStringTags: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b])
+
+/** Undefined for the types that Java writes in hexadecimal. */
+function textOf({ tag, content }: DerValue): string | undefined {
+  if (tag === bmpStringTag && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
+  if (!byteStringTags.has(tag)) return undefined
+  // Old authorities write Latin-1. Read as UTF-8, Müller and Möller would be the same user.
+  return content.toString(isUtf8(content) ? 'utf8' : 'latin1')
 }
 
 const escaped = (text: string): string =>
   text
     .replaceAll(/[,=+<>#;"\\]/g, String.raw`\$&`)
     .replaceAll('\0', String.raw`\00`)
-    .replace(/^ +| +$/g, (blanks) => String.raw`\ `.repeat(blanks.length))
+    .replace(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replaceAll(/[ \r]/g, String.raw`\$&`))

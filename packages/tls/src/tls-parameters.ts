@@ -13,6 +13,8 @@ export interface TlsParameters {
   readonly cert?: string
   /** PEM. Only certificates that one of these vouches for are accepted; undefined = those that Node knows. */
   readonly ca?: string[]
+  /** As in Java, every certificate in `ca` is an anchor, also one that is not self-signed. */
+  readonly allowPartialTrustChain?: true
   readonly minVersion: Version
   readonly maxVersion: Version
   readonly ciphers?: string
@@ -40,7 +42,10 @@ export function tlsParameters(
       key: own.key.export({ type: 'pkcs8', format: 'pem' }).toString(),
       cert: own.chain.map(({ raw }) => pemOf('CERTIFICATE', raw)).join('\n')
     }),
-    ...(trusted !== undefined && { ca: trusted.map(({ raw }) => pemOf('CERTIFICATE', raw)) }),
+    ...(trusted !== undefined && {
+      ca: trusted.map(({ raw }) => pemOf('CERTIFICATE', raw)),
+      allowPartialTrustChain: true
+    }),
     minVersion,
     maxVersion: versions.at(-1)!,
     ...(suites.length > 0 && { ciphers: suites.map(opensslName).join(':') })

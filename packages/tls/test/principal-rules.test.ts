@@ -20,7 +20,36 @@ describe('rules that map a certificate to a user', () => {
     expect(compileMappingRules(rules)(name)).toBe(user)
   })
 
+  // The expected names are those of SslPrincipalMapper in Kafka 4.4.0.
   test.each([
+    ['RULE:^CN=(?<user>[^,]*).*$/${user}/', 'CN=alice,OU=shop', 'alice'],
+    ['RULE:^CN=.*$/$0/', 'CN=alice,OU=shop', 'CN=alice,OU=shop'],
+    [String.raw`RULE:^CN=([^,]*).*$/$1\@corp/`, 'CN=alice,OU=shop', 'alice@corp'],
+    [String.raw`RULE:^CN=([^,]*).*$/CORP\\$1/`, 'CN=alice,OU=shop', String.raw`CORP\alice`],
+    [String.raw`RULE:^CN=(.*)$/$10\$/`, 'CN=alice', 'alice0$'],
+    ['RULE:^CN=(x)?(.*)$/$1$2/', 'CN=alice', 'alice'],
+    ['RULE:(.*)/<$1>/', 'CN=alice', '<CN=alice><>'],
+    ['RULE:CN=(.*?)/<$1>/', 'CN=alice', '<>alice'],
+    ['RULE:(?i)cn=kate/admin/', 'CN=\u212Aate', undefined],
+    ['RULE:(?i)cn=müller/admin/', 'CN=MÜLLER', undefined],
+    ['RULE:(?iu)cn=müller/admin/', 'CN=MÜLLER', 'admin'],
+    ['RULE:(?i)cn=([^a-z]+)/$1/', 'CN=ALICE', undefined],
+    [String.raw`RULE:CN=(\p{Alpha}+)\h\Q(a.b)\E\u0021/$1/`, 'CN=alice (a.b)!', 'alice'],
+    [String.raw`RULE:CN=([\w-.]+)/$1/`, 'CN=a-b.c', 'a-b.c'],
+    ['RULE:CN=(.*)/$1/', 'CN=alice\r', undefined],
+    [',RULE:x/y/,,DEFAULT,', 'CN=alice', 'CN=alice']
+  ])('%s gives %j the same name as in Kafka', (rules, name, user) => {
+    expect(compileMappingRules(rules)(name)).toBe(user)
+  })
+
+  test.each([
+    ['RULE:^CN=(?<user>.*)$/${name}/', 'has no group name'],
+    ['RULE:^CN=(.*)$/$&/', '$ must be followed by a number or by {name}'],
+    ['RULE:CN=([a-z&&[^x]]+)/$1/', 'nested classes and &&'],
+    ['RULE:CN=([[:alpha:]]+)/$1/', 'nested classes and &&'],
+    ['RULE:(?U)CN=(.*)/$1/', 'the flag U is not supported'],
+    ['RULE:CN=(.*)*/$1/', '* repeats something that can be empty'],
+    [String.raw`RULE:CN=(.)\12/$1/`, String.raw`\1 is not supported`],
     ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is no rule: use RULE:pattern/replacement/'],
     ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) does not work here'],
     ['RULE:(a++)/a/', 'the pattern (a++) does not work here'],

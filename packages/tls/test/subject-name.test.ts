@@ -23,3 +23,15 @@ test.each([
   })
   expect(subjectName(new X509Certificate(pem))).toBe(expected)
 })
+
+// JDK 25 gives the same names.
+test.each([
+  ['BMPString', 0x1e, Buffer.from('Mü€', 'utf16le').swap16(), 'CN=Mü€'],
+  ['T61String', 0x14, Buffer.from('Müller', 'latin1'), 'CN=Müller'],
+  ['NumericString', 0x12, Buffer.from('123456'), 'CN=#1206313233343536']
+])('decodes a name in a %s as Java does', (_, tag, content, expected) => {
+  const args = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -outform DER -subj /CN=xxxxxx'.split(' ')
+  const der = execFileSync('openssl', args, { stdio: ['ignore', 'pipe', 'ignore'] })
+  der.set([tag, content.length, ...content], der.lastIndexOf('xxxxxx') - 2)
+  expect(subjectName(new X509Certificate(der))).toBe(expected)
+})

@@ -10,27 +10,44 @@ import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
 /** Shorter than clients wait for an answer. */
 const timeoutMs = 5000
+const redirectsMax = 5
+const redirectStatuses: ReadonlySet<number | undefined> = new Set([301, 302, 303, 307, 308])
+/** Web application firewalls refuse requests without a User-Agent. */
+const headers = { 'user-agent': 'gregor', accept: 'application/json, */*' }
 
 export const readUrl: ReadUrl = async (url, { signal, tls }) => {
   if (url.protocol === 'file:') return readFile(url, { encoding: 'utf8', signal })
   const timeout = AbortSignal.timeout(timeoutMs)
-  const options = { agent: false, signal: AbortSignal.any([signal, timeout]) }
+  const options = { agent: false, headers, signal: AbortSignal.any([signal, timeout]) }
   try {
-    const request =
-      url.protocol === 'https:'
-        ? process.getBuiltinModule('node:https').get(url, { ...options, ...(await trusting(tls)) })
-        : process.getBuiltinModule('node:http').get(url, options)
-    const [response] = (await once(request, 'response')) as [IncomingMessage]
-    if (response.statusCode === 200) return await text(response)
-    response.destroy()
-    // Redirects included: whoever may redirect could choose the text.
-    throw new Error(`${url.host} answers with ${response.statusCode} ${response.statusMessage}`)
+    let target = url
+    for (let redirects = 0; redirects <= redirectsMax; redirects++) {
+      const request =
+        target.protocol === 'https:'
+          ? process.getBuiltinModule('node:https').get(target, { ...options, ...(await trusting(tls)) })
+          : process.getBuiltinModule('node:http').get(target, options)
+      const [response] = (await once(request, 'response')) as [IncomingMessage]
+      if (response.statusCode === 200) return await text(response)
+      response.destroy()
+      target = redirectTarget(target, response)
+    }
+    throw new Error(`${url.host} redirects more than ${redirectsMax} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
     // An attempt at several addresses has only a code.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not answer within ${timeoutMs / 1000} s` : reason, { cause })
   }
+}
+
+/** Follows redirects as Kafka's HTTP client does, and never from HTTPS to anything less. Throws for any other response. */
+function redirectTarget(from: URL, { statusCode, statusMessage, headers: { location } }: IncomingMessage): URL {
+  if (location === undefined || !redirectStatuses.has(statusCode)) {
+    throw new Error(`${from.host} answers with ${statusCode} ${statusMessage}`)
+  }
+  const to = new URL(location, from)
+  if (to.protocol === from.protocol || to.protocol === 'https:') return to
+  throw new Error(`${from.host} redirects from ${from.protocol} to ${to.protocol}, which is not followed`)
 }
 
 /** Read each time, since certificates are replaced, too. */

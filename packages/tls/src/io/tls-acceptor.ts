@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import type { ListenerTls } from '../listener-tls.ts'
 import { subjectName } from '../subject-name.ts'
+import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
 /** How long a client may take until it has sent its first bytes, and again for the handshake. */
@@ -39,7 +40,11 @@ export class TlsAcceptor {
       // A client without a certificate is told so by TLS itself. One with a bad certificate is refused in any case.
       rejectUnauthorized: clientAuth === 'required'
     })
-    tls.onReplaced((parameters) => this.#server.setSecureContext(parameters))
+    allowPartialChains(this.#server, tls.parameters)
+    tls.onReplaced((parameters) => {
+      this.#server.setSecureContext(parameters)
+      allowPartialChains(this.#server, parameters)
+    })
     this.#server.on('secureConnection', (socket) => this.#identify(socket))
     this.#server.on('tlsClientError', ({ code, message }: NodeJS.ErrnoException, socket) => {
       const { authorizationError } = socket as { readonly authorizationError: unknown }
@@ -115,6 +120,16 @@ export class TlsAcceptor {
     this.#handshaking.delete(below)
     return outcome
   }
+}
+
+interface ServerInternals {
+  readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } }
+}
+
+/** Node's server does not pass this option on to its context, unlike `connect` and `createSecureContext`. */
+function allowPartialChains(server: Server, { allowPartialTrustChain }: TlsParameters): void {
+  const { _sharedCreds: credentials } = server as unknown as ServerInternals
+  if (allowPartialTrustChain === true) credentials.context.setAllowPartialTrustChain()
 }
 
 const textOf = (error: unknown): string | undefined => (typeof error === 'string' ? error : undefined)
