@@ -2,5 +2,6 @@
 // The `gregor` command of the published package. In a clone it is packages/server/bin/gregor.cjs.
 'use strict'
 
+require('./check-node.cjs').checkNode()
 require('./compile-cache.cjs').keepCompiledCode()
 void require('../dist/cli.cjs').main(process.argv)

@@ -5,13 +5,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
+import { checkNode } from '../bin/check-node.cjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const [major, minor] = process.versions.node.split('.').map(Number)
-if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(`Gregor needs Node 20.19 or newer; this is Node ${process.versions.node}.`)
-  process.exit(1)
-}
+checkNode()
 
 /** Runs a command quietly; on failure prints what it said and ends. */
 function run(what, command, args) {

@@ -10,7 +10,7 @@ const core = compiled(
   'migrate/(?:marker|io/(?:start|markers|gregor-folder|scan-file))',
   'broker/network/log-limiter',
   'server/config',
-  'server/io/(?:collect-garbage|node-ports)',
+  'server/io/(?:avoid-node-abort|collect-garbage|node-ports)',
   'server/node/(?:collection-pacer|listen-problem|log-dir-settings|plan-descriptors)'
 )
 

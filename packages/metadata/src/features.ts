@@ -75,6 +75,7 @@ export const features: readonly Feature[] = [
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
 
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
+
 export const aclVersion: Feature = features.find(({ name }) => name === 'gregor.acl.version')!
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!

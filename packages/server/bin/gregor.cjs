@@ -4,6 +4,8 @@
 // merged ones are older than they are or are not there, or with GREGOR_BUNDLE=off.
 'use strict'
 
+require('../../../bin/check-node.cjs').checkNode()
+
 const { isBundleFresh } = require('./fresh-bundle.cjs')
 
 if (process.env.GREGOR_BUNDLE !== 'off' && isBundleFresh()) require('../../../bin/gregor.cjs')

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { prepareZstd } from '@gregor/protocol'
-import { nodeRandom } from '@gregor/server/node'
+import { avoidNodeAbort, nodeRandom } from '@gregor/server/node'
 import { PeerWorld, SeededRandom, SimNetwork, SimProcess } from '@gregor/simulator/world'
 import { BrokerMachine } from './broker.ts'
 import { TestCluster, type TopicOptions } from './cluster.ts'
@@ -39,6 +39,7 @@ const temper = {
 
 /** Starts a cluster of real brokers in this process, on free ports. Resolves when it serves clients. */
 export function createCluster(options: ClusterOptions = {}): Promise<TestCluster> {
+  avoidNodeAbort()
   return keepAlive(startCluster(options))
 }
 

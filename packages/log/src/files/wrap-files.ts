@@ -51,7 +51,7 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
   }
 }
 
-/** Adds a sync to each write, for systems that cannot open a file with O_DSYNC. */
+/** Adds a sync to each write, for systems on which O_DSYNC is missing or not durable. */
 export function syncAfterWrites(file: FileHandle): FileHandle {
   return {
     ...file,

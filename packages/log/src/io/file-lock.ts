@@ -1,56 +1,117 @@
 import * as fs from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { asError } from '@gregor/base'
+import { errorCode } from '../errors.ts'
 
 /** The result of asking the system for the lock of a file. */
 export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process has it, in any container. */
   | { readonly type: 'held' }
-  /** The file system has no locks, like some network mounts. */
+  /** The file system has no locks, like some network mounts, or no kind of link can be made. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
 
-/** A folder for short-lived databases: in memory, where the host has one, so that they need no sync. */
-const QUICK_PLACES = [...(process.platform === 'linux' ? ['/dev/shm'] : []), tmpdir()]
+const DIRECTORY_PREFIX = '.lock-'
+/** A directory of this age cannot belong to a process that is still taking the lock. */
+const ABANDONED_MS = 600_000
+
+/** Whether an error says that the user or the file system cannot make a link. */
+export function isLinkRefused(error: unknown): boolean {
+  return ['EPERM', 'EACCES', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EISDIR'].includes(errorCode(error) ?? '')
+}
 
 /**
  * Takes the lock of a file (fcntl), which the kernel keeps by inode: across PID, mount and network namespaces, and until
  * the process is dead. Node has no call for that, but LevelDB takes such a lock on the file LOCK of its database. So a
  * database is opened whose LOCK is a link to the file, and its folder is removed at once: what stays is the lock.
+ * A symbolic link and a hard link lead to the same inode, so processes that use either exclude each other.
  *
  * While a process has the lock it must not open and close the file by other means: that would give the lock up.
  */
 export async function lockFile(path: string): Promise<FileLock> {
-  // Says in the system's own words why a file cannot be written.
-  await (await fs.open(path, 'a')).close()
+  const Level = await loadLevel()
+  try {
+    // Says in the system's own words why a file cannot be written.
+    await (await fs.open(path, 'a')).close()
+  } catch (error) {
+    // On Windows, LevelDB locks a file by opening it exclusively.
+    if (errorCode(error) === 'EBUSY') return { type: 'held' }
+    throw error
+  }
   let failure: unknown
-  for (const place of [...QUICK_PLACES, dirname(path)]) {
+  for (const attempt of attemptsFor(path)) {
     try {
-      return await lockBy(place, path)
+      return await lockBy(Level, path, attempt)
     } catch (error) {
       failure = error
     }
   }
+  const isLinkError = (failure as NodeJS.ErrnoException).syscall === 'link' && isLinkRefused(failure)
+  if (isLinkError) return { type: 'unsupported', reason: asError(failure).message }
   throw failure
 }
 
-async function lockBy(place: string, path: string): Promise<FileLock> {
-  // Command-line tools load this package too, and need no native code.
-  const { Level } = await import('level')
-  const folder = await fs.mkdtemp(join(place, '.lock-'))
+interface Attempt {
+  /** Where the database is created. */
+  readonly parent: string
+  readonly link: (target: string, path: string) => Promise<void>
+}
+
+/** Memory comes first, because the database needs no sync there. Windows allows symbolic links only to privileged users. */
+function attemptsFor(path: string): Attempt[] {
+  const byHardLink = { parent: dirname(path), link: fs.link }
+  if (process.platform === 'win32') return [byHardLink]
+  const parents = [...(process.platform === 'linux' ? ['/dev/shm'] : []), tmpdir(), dirname(path)]
+  return [...parents.map((parent) => ({ parent, link: fs.symlink })), byHardLink]
+}
+
+/** Command-line tools load this package too, and need no native code. */
+async function loadLevel() {
   try {
-    await fs.symlink(path, join(folder, 'LOCK'))
-    const database = new Level(folder)
+    return (await import('level')).Level
+  } catch (cause) {
+    throw new Error(
+      `LevelDB cannot be loaded on ${process.platform} ${process.arch}. Brokers run on Linux (x64, or arm64 with glibc), macOS and Windows (x64): ${asError(cause).message}`,
+      { cause }
+    )
+  }
+}
+
+async function lockBy(
+  Level: Awaited<ReturnType<typeof loadLevel>>,
+  path: string,
+  { parent, link }: Attempt
+): Promise<FileLock> {
+  const directory = await fs.mkdtemp(join(parent, DIRECTORY_PREFIX))
+  try {
+    await link(path, join(directory, 'LOCK'))
+    const database = new Level(directory)
     await database.open()
-    return { type: 'taken', release: () => database.close() }
+    if (parent === dirname(path)) await removeAbandoned(parent)
+    return { type: 'taken', release: () => database.close().then(() => tryRemove(directory)) }
   } catch (error) {
     const { code, message } = causeOf(error)
     if (code !== 'LEVEL_LOCKED') throw error
     return NO_LOCKS.test(message) ? { type: 'unsupported', reason: message } : { type: 'held' }
   } finally {
-    await fs.rm(folder, { recursive: true, force: true })
+    await tryRemove(directory)
+  }
+}
+
+/** Windows and NFS cannot remove an open database. Its directory then stays until the lock is released. */
+function tryRemove(directory: string): Promise<void> {
+  return fs.rm(directory, { recursive: true, force: true }).catch(() => {})
+}
+
+/** Removes the directories that killed processes have left. */
+async function removeAbandoned(parent: string): Promise<void> {
+  for (const name of await fs.readdir(parent).catch(() => [])) {
+    if (!name.startsWith(DIRECTORY_PREFIX)) continue
+    const found = await fs.stat(join(parent, name)).catch(() => undefined)
+    if (found?.isDirectory() === true && found.mtimeMs < Date.now() - ABANDONED_MS) await tryRemove(join(parent, name))
   }
 }
 

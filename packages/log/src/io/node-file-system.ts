@@ -5,6 +5,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 import { errorCode } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
+import { diskSpace } from './disk-space.ts'
 import { copyOnWrite } from './own-copy.ts'
 
 /** Buffers that one writev takes (IOV_MAX of Linux and macOS). */
@@ -13,21 +14,24 @@ const VECTOR_MAX = 1024
 /** Node refuses to read 2 GiB or more at once. */
 const READ_BYTES_MAX = 1024 * 1024 * 1024
 
-/** Windows has no such flag. */
-const DURABLE_FLAG = process.platform === 'win32' ? 0 : fs.constants.O_DSYNC
+/**
+ * Whether a write with O_DSYNC is durable. Windows has no such flag. On macOS it leaves the data in the drive's cache, which only
+ * F_FULLFSYNC flushes, and Node's `fdatasync` uses that.
+ */
+const hasDurableFlag = (): boolean => process.platform !== 'win32' && process.platform !== 'darwin'
 
 const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT
 
-const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | DURABLE_FLAG }
+const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | fs.constants.O_DSYNC }
 
 /** The machine's files. Raw descriptors with callbacks: half the cost of node's FileHandle objects per operation. */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
+    if (mode === 'durable' && !hasDurableFlag()) return syncAfterWrites(await nodeFileSystem.open(path, 'create'))
     const descriptor = await opened(path, openFlags[mode])
     const file = nodeFileHandle(descriptor)
     const reopen = async (): Promise<FileHandle> => nodeFileHandle(await opened(path, openFlags[mode]))
-    const handle = mode !== 'read' && (await isShared(descriptor)) ? copyOnWrite(file, path, reopen) : file
-    return mode === 'durable' && DURABLE_FLAG === 0 ? syncAfterWrites(handle) : handle
+    return mode !== 'read' && (await isShared(descriptor)) ? copyOnWrite(file, path, reopen) : file
   },
 
   readFile: (path) =>
@@ -70,15 +74,9 @@ export const nodeFileSystem: FileSystem = {
     for (let made = path; made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made))
   },
 
-  async freeBytes(path) {
-    const { bavail, bsize } = await fsPromises.statfs(path)
-    return bavail * bsize
-  },
+  freeBytes: async (path) => (await diskSpace(path)).freeBytes,
 
-  async totalBytes(path) {
-    const { blocks, bsize } = await fsPromises.statfs(path)
-    return blocks * bsize
-  },
+  totalBytes: async (path) => (await diskSpace(path)).totalBytes,
 
   async list(path) {
     return (await fsPromises.readdir(path)).sort()

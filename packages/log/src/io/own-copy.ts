@@ -22,7 +22,10 @@ export async function makeOwnCopy(path: string, sizeBytes?: number): Promise<voi
 
 /** Makes the content of a file durable, or the names in a folder. */
 export async function syncPath(path: string): Promise<void> {
-  const file = await fs.open(path, 'r')
+  // Windows syncs only files that are open for writing, and has no sync of a directory.
+  const isWindows = process.platform === 'win32'
+  if (isWindows && (await fs.stat(path)).isDirectory()) return
+  const file = await fs.open(path, isWindows ? 'r+' : 'r')
   try {
     await file.sync()
   } finally {

@@ -1,5 +1,6 @@
 import * as fs from 'node:fs/promises'
 import { errorCode, FolderLockedError } from '../errors.ts'
+import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
@@ -24,10 +25,13 @@ export async function takePidLock(folder: string, path: string): Promise<void> {
   }
 }
 
-/** Tries to create the lock file. A link either appears whole or is refused. */
+/** Tries to create the lock file. A link either appears whole or is refused; where there are none, a copy has to do. */
 async function linkNew(own: string, path: string): Promise<boolean> {
   try {
-    await fs.link(own, path)
+    await fs.link(own, path).catch((error: unknown) => {
+      if (!isLinkRefused(error)) throw error
+      return fs.copyFile(own, path, fs.constants.COPYFILE_EXCL)
+    })
     return true
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return false

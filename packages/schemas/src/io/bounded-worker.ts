@@ -86,7 +86,8 @@ export class BoundedWorker<Task extends Serializable> {
   async #start(signal: AbortSignal): Promise<ChildProcess> {
     const worker = fork(fileURLToPath(this.#entry), {
       // On Linux a lowered priority holds for one thread only: V8's helpers would compete with the broker.
-      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded'],
+      // Fast API calls can abort Node 26 (see avoid-node-abort.ts in packages/server).
+      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded', '--no-turbo-fast-api-calls'],
       serialization: 'advanced',
       stdio: 'ignore'
     })

@@ -6,6 +6,7 @@ import {
   parseProperties,
   type Property
 } from '@gregor/config'
+import { toleratedValue } from './tolerated-values.ts'
 import { resolveVariables, type VariableSources } from './variables.ts'
 
 /** A problem in a config file that prevents the start: where it is and what would be valid. */
@@ -29,7 +30,7 @@ export class ConfigFileError extends Error {
   }
 }
 
-function describeProblem({ file, line, key, value, message }: FileProblem): string {
+export function describeProblem({ file, line, key, value, message }: FileProblem): string {
   return `${placeIn(file, line)}: ${value === undefined ? key : `${key}=${value}`}: ${message}`
 }
 
@@ -68,6 +69,19 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
     properties.set(key, property)
   }
   const entries = new Map([...properties].map(([key, { value }]) => [key, value]))
+  for (const { key, value, line } of properties.values()) {
+    const tolerated = toleratedValue(key, value)
+    if (tolerated === undefined) continue
+    warnings.push(`${placeIn(file, line)}: ${tolerated.warning}`)
+    if (tolerated.kept === undefined) entries.delete(key)
+    else entries.set(key, tolerated.kept)
+  }
+  // A variable without a value does no harm in an unknown key, and neither does a provider that no variable uses.
+  const isIgnored = (key: string): boolean => brokerKey(key) === undefined || key === 'config.providers'
+  const unresolved = resolved.problems.filter(({ property }) => !isIgnored(property.key))
+  for (const { property, message } of resolved.problems) {
+    if (isIgnored(property.key)) warnings.push(`${placeIn(file, property.line)}: ${message}`)
+  }
   const { config, problems, unknown } = parseBrokerConfig(entries)
   const valueless = new Set(resolved.problems.map(({ property }) => property.key))
   const lineOf = (key: string) => properties.get(key)?.line
@@ -81,7 +95,7 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
   return {
     config,
     problems: [
-      ...resolved.problems.map(({ property, message }) => ({ file, ...property, message })),
+      ...unresolved.map(({ property, message }) => ({ file, ...property, message })),
       ...problems
         .filter(({ key }) => !valueless.has(key))
         .map(({ key, value, allowed }) => ({

@@ -5,7 +5,14 @@ import { type BrokerConfig, type BrokerConfigValues, cordonedDirsProblem, strayL
 import { absoluteDirs } from '../node/log-dir-settings.ts'
 import type { Endpoint } from '@gregor/metadata'
 import { authorizerWarnings } from './authorizer-warnings.ts'
-import { checkProperties, type ConfigFile, ConfigFileError, type FileProblem, readConfigFile } from './config-file.ts'
+import {
+  checkProperties,
+  type ConfigFile,
+  ConfigFileError,
+  describeProblem,
+  type FileProblem,
+  readConfigFile
+} from './config-file.ts'
 import { readHttpListeners } from './http-config.ts'
 import {
   type ClientListenerAddress,
@@ -21,6 +28,7 @@ import { refuseForeignClasses, securityWarnings } from './listener-security.ts'
 import { readSaslConfig, type SaslConfig } from './sasl-config.ts'
 import { readSecurityProtocols } from './security-protocols.ts'
 import { checkTierConfig } from './tier-config.ts'
+import { isSecurityKey } from './tolerated-values.ts'
 import type { VariableSources } from './variables.ts'
 
 /** The settings that a node needs to start: the config file, with the relations between its keys checked. */
@@ -165,8 +173,15 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const cordonedProblem = cordonedDirsProblem(absoluteDirs(values['cordoned.log.dirs']), logDirs)
   if (cordonedProblem !== undefined) refuse('cordoned.log.dirs', cordonedProblem)
   const httpListeners = readHttpListeners(config, clientListeners, refuse)
-  if (problems.length > 0) throw new ConfigFileError(problems)
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
+  const isSecured =
+    securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
+  // Without TLS, logins and ACLs, their keys have no effect. The first release ignored them.
+  if (problems.some(({ key }) => isSecured || !isSecurityKey(key))) throw new ConfigFileError(problems)
+  warnings.push(
+    ...problems.map((each) => `${describeProblem(each)}. It is ignored, because this node has no TLS, logins or ACLs`)
+  )
+  const explicit = new Map([...config.explicit].filter(([key]) => !bad.has(key)))
   warnings.push(...peerWarnings({ config, listener: peerListener, address: rpc!, securesClients }))
   if (roles.broker) warnings.push(...authorizerWarnings(config, peerListener.securityProtocol))
 
@@ -193,7 +208,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     rack: values['broker.rack'],
     admin: adminAddress(values, isVoter ? voters.findIndex(({ id }) => id === nodeId) : voters.length),
     values,
-    broker: config,
+    broker: { values, explicit },
     warnings
   }
 }

@@ -62,10 +62,9 @@ function providersOf(
     const make = makers[className?.value.trim().split('.').at(-1) ?? '']
     if (make === undefined) {
       const known = Object.keys(makers).join(', ')
-      problems.push({
-        property: className ?? named,
-        message: `provider ${name} needs ${prefix}.${name}.class; there are ${known} of org.apache.kafka.common.config.provider`
-      })
+      const message = `provider ${name} needs ${prefix}.${name}.class; there are ${known} of org.apache.kafka.common.config.provider`
+      problems.push({ property: className ?? named, message })
+      providers.set(name, () => there(undefined, message))
     } else providers.set(name, make(sources, param))
   }
   return providers

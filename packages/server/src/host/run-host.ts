@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import type { Logger } from '@gregor/base'
 import { LogLimiter } from '@gregor/broker'
 import { AdminHttp } from '../io/admin-http.ts'
+import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
 import { onHangup } from '../io/hangup.ts'
 import { nodeClock, nodeScheduler } from '../io/node-ports.ts'
 import { notifySystemdReady } from '../io/notify-systemd.ts'
@@ -23,6 +24,7 @@ import { Supervisor } from './supervisor.ts'
  * after the other. Returns the exit code.
  */
 export async function runHost(file: string, host: HostConfig): Promise<number> {
+  avoidNodeAbort()
   const { logger, output } = await openLog({ fields: {}, prefix: 'host | ' })
   warn(host, logger)
   adviseNode(logger)

@@ -2,6 +2,7 @@
 export type { BrokerSettings } from '../embed/broker-settings.ts'
 export { type NodeConfig, nodeConfigFrom, readNodeConfig } from '../config/node-config.ts'
 export { type LocalClusterLayout, settingsOfBroker } from '../dev/layout.ts'
+export { avoidNodeAbort } from '../io/avoid-node-abort.ts'
 export { nodeRandom } from '../io/node-ports.ts'
 export { NodeTier } from './node-tier.ts'
 export type { Platform } from './platform.ts'

@@ -9,6 +9,7 @@ import { watchCertificates } from '@gregor/tls'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { AdminHttp } from '../io/admin-http.ts'
 import { warnOfUnreachable } from '../io/advertised-check.ts'
+import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
 import { BatchPreparer } from '../io/batch-preparer.ts'
 import { checkPorts } from '../io/check-ports.ts'
 import { collectingAfterReads } from '../io/collect-garbage.ts'
@@ -66,6 +67,7 @@ export interface GregorNodeOptions {
  */
 export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
   const { config, loggers } = options
+  avoidNodeAbort()
   refuseKafkaFolder(config)
   const folders = await claimFolders({
     folders: config.logDirs,

@@ -45,6 +45,7 @@ const packagesOf = ({ others }: Run): string[] =>
 
 const inClone = [
   'packages/server/bin/gregor.cjs',
+  'bin/check-node.cjs',
   'packages/server/bin/fresh-bundle.cjs',
   'bin/compile-cache.cjs',
   // Node 20 has no cache of its own.
@@ -141,9 +142,9 @@ describe('what the gregor command loads', () => {
 
 // The merged code has only a part of the library for them.
 test.each([
-  ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
-  ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
-  ['old.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, 'changeit')"],
+  ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
+  ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
+  ['old.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['rsa.jks', "require('./dist/jks-store.cjs').readJksStore(bytes, { store: 'changeit', key: 'keypass' })"]
 ])('the merged code opens the key store %s', (name, read) => {
   const script = `const bytes = fs.readFileSync('packages/tls/test/stores/${name}')

@@ -36,6 +36,8 @@ describe('the authorizer of a config file', () => {
     expect(
       warningsOf('super.users=User:node', 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL')
     ).toEqual([])
-    expect(() => warningsOf('super.users=admin')).toThrow('principals separated by semicolons')
+    expect(() => warningsOf('super.users=admin', `authorizer.class.name=${standard}`)).toThrow(
+      'principals separated by semicolons'
+    )
   })
 })

@@ -54,7 +54,7 @@ test.each([
   expect(resolved(value).problems).toEqual([`${value} has no value: ${reason}`])
 })
 
-test('without a provider a variable is a text, and a provider of an unknown class is refused', () => {
+test('without a provider a variable is a text, and a provider of an unknown class is reported', () => {
   expect(resolved('${env:HOST}', '')).toMatchObject({ value: '${env:HOST}', problems: [] })
   const { problems } = resolved('a', 'config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n')
   expect(problems).toEqual([

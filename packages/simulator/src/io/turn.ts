@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
+import { avoidNodeAbort } from '@gregor/server/node'
 
 /** Rejections that nobody handled, of the run that is going on. */
 const unhandled: unknown[] = []
@@ -14,6 +15,7 @@ export const drainMicrotasks = microtaskCheckpoint()
 export function inCallback<Value>(task: () => Value): Promise<Value> {
   if (!watching) {
     watching = true
+    avoidNodeAbort()
     process.on('unhandledRejection', (reason) => unhandled.push(reason))
   }
   return new Promise((resolve, reject) => {

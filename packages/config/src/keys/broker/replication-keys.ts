@@ -62,7 +62,7 @@ export const replicationKeys = configKeys({
     stringKey({
       defaultValue: '',
       allowed: ['', rackAwareSelector],
-      doc: 'Which replica consumers read from (KIP-392). When not set: the leader. RackAwareReplicaSelector: an in-sync replica in the rack that the consumer names in client.rack. Set it on all brokers, with broker.rack.'
+      doc: 'Which replica consumers read from (KIP-392). When not set: the leader. RackAwareReplicaSelector: an in-sync replica in the rack that the consumer names in client.rack. Set it on all brokers, with broker.rack. Any other class causes a warning, and consumers read from the leader.'
     })
   ),
   'max.incremental.fetch.session.cache.slots': intKey({

@@ -1,0 +1,38 @@
+import { statfs } from 'node:fs/promises'
+
+interface BlockCounts {
+  /** On Linux, only the preferred size of a transfer: 256 times the unit on Docker Desktop's shared folders. */
+  readonly bsize: number
+  /** The unit of the counts. Older versions of Node do not report it (nodejs/node#62277). */
+  readonly frsize?: number
+  readonly blocks: number
+  readonly bavail: number
+}
+
+/** File systems with a transfer size of at most one page count in that size. */
+const PAGE_BYTES = 4096
+
+/** The units that `stat` has reported, by path. */
+const askedUnits = new Map<string, Promise<number | undefined>>()
+
+/** The size of the file system that contains `path`, and how much of it this user can still fill. */
+export async function diskSpace(
+  path: string,
+  readCounts: (path: string) => Promise<BlockCounts> = statfs
+): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
+  const { bsize, frsize, blocks, bavail } = await readCounts(path)
+  const isAmbiguous = !frsize && bsize > PAGE_BYTES && process.platform === 'linux'
+  if (isAmbiguous && !askedUnits.has(path)) askedUnits.set(path, askUnit(path))
+  const unit = (isAmbiguous ? await askedUnits.get(path) : frsize) || bsize
+  return { freeBytes: bavail * unit, totalBytes: blocks * unit }
+}
+
+/** Undefined if there is no `stat` command. Those of GNU and BusyBox take these options. */
+function askUnit(path: string): Promise<number | undefined> {
+  const { execFile } = process.getBuiltinModule('node:child_process')
+  return new Promise((resolve) => {
+    execFile('stat', ['-f', '-c', '%S', '--', path], { timeout: 10_000 }, (error, output) =>
+      resolve(error === null ? Number(output) : undefined)
+    )
+  })
+}

@@ -1,0 +1,66 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from '@jest/globals'
+
+let folder = ''
+const stops: (() => Promise<void>)[] = []
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'gregor-lock-'))
+})
+afterEach(async () => {
+  for (const stop of stops.splice(0)) await stop()
+  await rm(folder, { recursive: true, force: true })
+})
+
+const compiled = new URL('../../dist/io/node-folder-locks.js', import.meta.url).href
+
+/** Locks the folder in another process, in which the named functions of `fs` fail as they do on Windows. */
+async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
+  const program = `
+    for (const syscall of ${JSON.stringify(forbidden)}) {
+      fs.promises[syscall] = async () => { throw Object.assign(new Error('EPERM'), { code: 'EPERM', syscall }) }
+    }
+    import(${JSON.stringify(compiled)})
+      .then(({ nodeFolderLocks }) => nodeFolderLocks.acquire(process.argv[1]))
+      .then((lock) => { globalThis.lock = lock; return lock.weakness ? 'weak' : 'taken' }, (error) => error.message)
+      .then(console.log)
+    process.stdin.resume()`
+  const child = spawn(process.execPath, ['-e', program, folder], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const exited = once(child, 'exit')
+  const kill = async (): Promise<void> => {
+    child.kill('SIGKILL')
+    await exited
+  }
+  stops.push(kill)
+  return { result: String((await once(child.stdout, 'data'))[0]).trim(), kill }
+}
+
+/** A process in another container cannot see whether the process in this file is alive. */
+const hidePid = (): Promise<void> => rm(join(folder, '.lock'))
+
+test('processes with and without symbolic links exclude each other, also without the pid file', async () => {
+  const first = await lockWithout('symlink')
+  expect(first.result).toBe('taken')
+  await hidePid()
+  expect((await lockWithout()).result).toContain('is in use by process')
+  expect((await lockWithout('symlink')).result).toContain('is in use by process')
+  await first.kill()
+  expect((await lockWithout()).result).toBe('taken')
+  await hidePid()
+  expect((await lockWithout('symlink')).result).toContain('is in use by process')
+})
+
+test('without any kind of link, the lock reports its weakness and still excludes by pid', async () => {
+  expect((await lockWithout('symlink', 'link')).result).toBe('weak')
+  expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
+})
+
+test('removes the lock directory that a killed process has left', async () => {
+  await mkdir(join(folder, '.lock-old'))
+  await utimes(join(folder, '.lock-old'), 0, 0)
+  await lockWithout('symlink')
+  expect((await readdir(folder)).sort()).toEqual(['.lock', '.lock.holder', '.lock.system'])
+})

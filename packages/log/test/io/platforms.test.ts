@@ -1,0 +1,43 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync, statfsSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from '@jest/globals'
+import { diskSpace } from '../../src/io/disk-space.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'gregor-platforms-'))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+/** What Docker Desktop reports for a shared folder. */
+const counts = { bsize: 1 << 20, blocks: 1000, bavail: 10 }
+
+test('counts disk space in fragments, not in transfer blocks', async () => {
+  expect(await diskSpace(folder, async () => ({ ...counts, frsize: 512 }))).toEqual({
+    freeBytes: 5120,
+    totalBytes: 512_000
+  })
+})
+
+const onLinux = process.platform === 'linux' ? test : test.skip
+onLinux('asks the system for the fragment size if Node does not report it', async () => {
+  expect((await diskSpace(folder, async () => counts)).freeBytes).toBe(10 * statfsSync(folder).bsize)
+})
+
+test.each([
+  ['linux', 0],
+  ['darwin', 2],
+  ['win32', 2]
+])('on %s, two writes to a durable file cause %i explicit syncs', (platform, syncs) => {
+  const program = `
+    Object.defineProperty(process, 'platform', { value: '${platform}' })
+    let syncs = 0
+    fs.fdatasync = (_, done) => { syncs++; done(null) }
+    import(${JSON.stringify(new URL('../../dist/io/node-file-system.js', import.meta.url).href)}).then(async ({ nodeFileSystem }) => {
+      const file = await nodeFileSystem.open(process.argv[1], 'durable')
+      for (const position of [0, 1]) await file.write([Buffer.of(1)], position)
+      process.stdout.write(String(syncs))
+    })`
+  expect(execFileSync(process.execPath, ['-e', program, join(folder, platform)], { encoding: 'utf8' })).toBe(
+    String(syncs)
+  )
+})

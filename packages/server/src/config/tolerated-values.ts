@@ -1,0 +1,62 @@
+import { brokerKey, parseConfigValue } from '@gregor/config'
+
+/** How a value that is not allowed is replaced. */
+interface Tolerance {
+  /** For the warning. */
+  readonly effect: string
+  /** Default: every value. */
+  readonly applies?: (text: string) => boolean
+  /** The part of the value that is used. Default: none. */
+  readonly keep?: (text: string) => string
+}
+
+const noLimit: Tolerance = { effect: 'there is no limit', applies: (text) => Number(text) <= 0 }
+const tooManyReplicas: Tolerance = { effect: 'the default is used', applies: (text) => Number(text) >= 2 ** 15 }
+const overrides = 'max.connections.per.ip.overrides'
+
+const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
+
+/**
+ * Values that Gregor cannot use, but with which Kafka or the first release of Gregor start. None of them protects anything, so they
+ * cause a warning and do not prevent the start.
+ */
+const tolerances = new Map<string, Tolerance>([
+  ['replica.selector.class', { effect: 'Gregor cannot load Java classes, so consumers read from the leader' }],
+  ['group.share.assignors', { effect: 'Gregor cannot load Java classes, so share groups use the assignor simple' }],
+  ['log.cleaner.io.max.bytes.per.second', noLimit],
+  ['leader.replication.throttled.rate', noLimit],
+  ['follower.replication.throttled.rate', noLimit],
+  ['replica.alter.log.dirs.io.max.bytes.per.second', noLimit],
+  ['compression.gzip.level', { effect: 'the default is used', applies: (text) => Number(text) === 0 }],
+  ['offsets.topic.replication.factor', tooManyReplicas],
+  ['transaction.state.log.replication.factor', tooManyReplicas],
+  [
+    overrides,
+    {
+      effect: 'only the entries with an IP address apply, because host names are not resolved',
+      applies: (text) => text.split(',').every((entry) => /^$|:\s*\d+$/.test(entry.trim())),
+      keep: (text) =>
+        text
+          .split(',')
+          .map((entry) => entry.replaceAll(/[\s[\]]/g, ''))
+          .filter((entry) => entry !== '' && isAllowed(overrides, entry))
+          .join(',')
+    }
+  ]
+])
+
+/** What to use in place of a value that is not allowed, and a warning. Undefined if the value is allowed, or must prevent the start. */
+export function toleratedValue(
+  name: string,
+  text: string
+): { readonly kept: string | undefined; readonly warning: string } | undefined {
+  const tolerance = tolerances.get(name)
+  if (tolerance === undefined || isAllowed(name, text) || tolerance.applies?.(text) === false) return undefined
+  return { kept: tolerance.keep?.(text), warning: `${name}=${text} is not supported: ${tolerance.effect}` }
+}
+
+/** Whether a key matters only to a node with TLS, logins or an authorizer. */
+export const isSecurityKey = (name: string): boolean =>
+  /^(?:listener\.name\..*\.)?(?:ssl\.|sasl\.|delegation\.token\.|connections\.max\.reauth\.ms|connection\.failed\.auth|super\.users|allow\.everyone)/.test(
+    name
+  )
