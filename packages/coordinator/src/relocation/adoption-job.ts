@@ -1,8 +1,8 @@
 import type { Timer } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { Adoption, Release } from './inputs.ts'
+import type { RelocationOptions } from './options.ts'
 import type { MisplacedStateResponse, RelocationPorts } from './ports.ts'
-import type { RelocationOptions } from './relocation.ts'
 
 const RETRY_MS_MIN = 20
 /** While requests wait for the result. */

@@ -1,35 +1,12 @@
-import type { Clock, Logger, Scheduler } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import type { RecordCodec } from '../runtime/core.ts'
-import type { TopicLayout } from '../runtime/partition-for.ts'
-import type { ShardRequest } from '../runtime/shard.ts'
 import { AdoptionJob } from './adoption-job.ts'
-import type { Misplaced, RelocationInput } from './inputs.ts'
+import type { Misplaced } from './inputs.ts'
+import type { RelocationOptions } from './options.ts'
 import { misplacedIn, partnerOf } from './partners.ts'
-import type { MisplacedStateRequest, MisplacedStateResponse, RelocationPorts } from './ports.ts'
+import type { MisplacedStateRequest, MisplacedStateResponse } from './ports.ts'
 
 /** A response ends with the entry that exceeds this size. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
-
-export interface RelocationOptions<Record> extends TopicLayout {
-  readonly topic: string
-  /** Without it, nothing is relocated. */
-  readonly relocation?: RelocationPorts | undefined
-  readonly codec: RecordCodec<Record>
-  readonly submit: <Response>(
-    partition: number,
-    request: ShardRequest<RelocationInput<Record>, Response>
-  ) => Promise<Response>
-  readonly inject: (partition: number, input: RelocationInput<Record>) => void
-  /**
-   * The state is that of transactions. Two coordinators must never end the same one, and partitions refuse markers with a
-   * lower coordinator epoch than they have seen for the producer.
-   */
-  readonly writesMarkers?: boolean
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly logger: Logger
-}
 
 /**
  * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0, where about half of Kafka's keys are

@@ -41,8 +41,8 @@ export function abortWithProducerId(
 }
 
 function isTimedOut(context: TransactionContext, transactionalId: string, transaction: TransactionMetadata): boolean {
-  const { monotonicMs } = deadlineOf(context, transactionalId, transaction)
-  return monotonicMs < context.now.monotonicMs && !context.isOffered(transactionalId)
+  if (context.isOffered(transactionalId)) return false
+  return deadlineOf(context, transactionalId, transaction).monotonicMs < context.now.monotonicMs
 }
 
 function abort(

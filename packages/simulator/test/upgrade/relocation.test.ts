@@ -71,10 +71,12 @@ async function raiseEpochs(stage: Stage): Promise<void> {
   expect(outcomes).toMatchObject(changes.map(() => ({ errorCode: ErrorCode.NONE, leader: 1, leaderEpoch: 100 })))
 }
 
+type Relocation = RunningNode['groups']['relocation']
+const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node().groups.relocation) as Relocation
+
 /** Each crash follows a request that releases state, when some of it is copied and not yet deleted. */
 async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
-  const prototype = Object.getPrototypeOf(stage.node().groups.relocation) as RunningNode['groups']['relocation']
-  const { mock } = jest.spyOn(prototype, 'serve')
+  const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
   const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
   const { nodes } = stage.cluster
   for (const node of nodes) node.kill()
@@ -136,4 +138,34 @@ test('a transaction whose producer is gone times out after the repair, and its o
   expect(await client.offsetsOf(group)).toEqual({ 0: 3 })
   expect(await client.committedValues()).toEqual([])
   await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
+}, 60_000)
+
+test('a transaction that was copied and committed is not aborted by the partition that still has it', async () => {
+  const { stage, client } = await start(1)
+  await client.createTopic(2)
+  const producer = await client.startProducer('my-group', 20_000)
+  await client.send(producer, 'first')
+  const prototype = relocationPrototype(stage)
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its object below.
+  const { serve } = prototype
+  const losingReleases = jest.spyOn(prototype, 'serve').mockImplementation(function (this: Relocation, request) {
+    return serve
+      .call(this, { ...request, releases: [] })
+      .then((response) =>
+        request.releases.length === 0 ? response : { ...response, errorCode: ErrorCode.REQUEST_TIMED_OUT }
+      )
+  })
+
+  await restartAs(stage, 'current')
+  await stage.pass(1000)
+  await client.endTransaction(producer, 'commit')
+  await stage.pass(40_000)
+  expect(await client.listTransactionalIds()).toEqual(['my-group', 'my-group'])
+  // An abort marker would have fenced the producer.
+  await client.send(producer, 'second')
+  await client.endTransaction(producer, 'commit')
+  losingReleases.mockRestore()
+  await stage.pass(15_000)
+  expect(await client.listTransactionalIds()).toEqual(['my-group'])
+  expect(await client.committedValues()).toEqual(['first', 'second'])
 }, 60_000)
