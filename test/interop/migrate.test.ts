@@ -28,7 +28,14 @@ const nodes = new Map<number, Program>()
 const homeOf = (id: number): string => join(folder, String(id))
 const fileOf = (id: number): string => join(homeOf(id), 'server.properties')
 const kafkaDirs = (): string[] => ids.flatMap((id) => ['a', 'b'].map((disk) => join(homeOf(id), disk)))
-const migrate = (file: string) => run(process.execPath, [gregor, 'migrate', '--from', file])
+const migrate = (file: string, ...flags: string[]) =>
+  run(process.execPath, [gregor, 'migrate', '--from', file, ...flags])
+/** Node 2 has Gregor's directories inside Kafka's, as on the roots of volumes. */
+const inside = '__cluster_metadata-0.gregor-future'
+const kafkaChecksums = async () =>
+  (await Promise.all(kafkaDirs().map(folderChecksums))).map((sums) =>
+    Object.entries(sums).filter(([path]) => !path.includes(inside))
+  )
 
 function start(system: 'kafka' | 'gregor', id: number): void {
   const program =
@@ -119,9 +126,6 @@ beforeAll(async () => {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
     'auto.create.topics.enable': 'false',
-    'offsets.topic.num.partitions': '2',
-    'transaction.state.log.num.partitions': '2',
-    'share.coordinator.state.topic.num.partitions': '2',
     'group.share.min.heartbeat.interval.ms': '300',
     'group.share.heartbeat.interval.ms': '300',
     'group.initial.rebalance.delay.ms': '0',
@@ -169,7 +173,11 @@ describe('from Apache Kafka to Gregor and back', () => {
     await java('token')
   })
 
-  step('a Kafka that runs is refused, and so is a copy of its folders', async () => {
+  step('a Kafka that runs gets a dry run, but is refused, and so is a copy of its folders', async () => {
+    expect(await migrate(fileOf(1), '--dry-run')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/ 213 transactional ids, 13 open transactions[^]*Kafka is running/)
+    })
     expect(await migrate(fileOf(1))).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('Kafka is still running')
@@ -192,13 +200,15 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(values(inKafka, 'read_committed payments 0')).toEqual(['committed-0', 'committed-3'])
     expect(values(inKafka, 'read_uncommitted trimmed 0')).toHaveLength(6)
     expect(inKafka).toContainEqual(expect.stringMatching(/^transaction payer \d+ Ongoing/))
+    expect(['many offsets', 'many ids'].map((kind) => values(inKafka, kind).length)).toEqual([300, 200])
     expect(inKafka).toContain('login with a token: alice may [READ, DESCRIBE]')
     await stop(2)
     await stop(1)
-    checksums = await Promise.all(kafkaDirs().map(folderChecksums))
+    checksums = await kafkaChecksums()
   })
 
   step('after gregor migrate, Gregor has each record, id, config, offset, user and token', async () => {
+    for (const disk of ['a', 'b']) await mkdir(join(homeOf(2), disk, inside))
     for (const id of ids) {
       const { stdout, stderr } = await migrate(fileOf(id))
       expect(stderr).toBe('')
@@ -209,6 +219,16 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(await java('dump')).toEqual(inKafka)
   })
 
+  step('each node checks that the cluster serves what its files held, and prints the counts', async () => {
+    for (const id of ids) {
+      const isChecked = () => nodes.get(id)!.lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
+      await until(`node ${id} has finished its check`, isChecked, patienceMs)
+      const { code, stdout } = await migrate(fileOf(id), '--json')
+      const served = { groups: 306, transactionalIds: 213, openTransactions: 13, sharePartitions: 3, acls: 1 }
+      expect([code, JSON.parse(stdout).check]).toMatchObject([0, { verdict: 'passed', served, mismatches: [] }])
+    }
+  })
+
   step('the same clients go on where they were, as the same members, within the same transaction', async () => {
     await java('produce in-gregor')
     expect(await java('consume')).toEqual(members.map((line) => line.replace(/ 1500$/, ' 60')))
@@ -216,7 +236,9 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(await java('work 60')).toEqual(['in-gregor', 'without-3'])
     await java('commit')
     const isComplete = (lines: string[]) =>
-      values(lines, 'read_committed payments').length === 15 && lines.includes('offset copier orders-0 4 open')
+      values(lines, 'read_committed payments').length === 15 &&
+      values(lines, 'read_committed undecided').length === 12 &&
+      lines.includes('offset copier orders-0 4 open')
         ? lines
         : undefined
     const lines = await until('the markers are written', async () => isComplete(await java('dump')), patienceMs)
@@ -240,9 +262,12 @@ describe('from Apache Kafka to Gregor and back', () => {
       code: 0,
       stdout: expect.stringContaining('already been taken over')
     })
-    expect(await Promise.all(kafkaDirs().map(folderChecksums))).toEqual(checksums)
+    expect(await kafkaChecksums()).toEqual(checksums)
+    const insideChecksums = () => Promise.all(['a', 'b'].map((disk) => folderChecksums(join(homeOf(2), disk, inside))))
+    const ofGregor = await insideChecksums()
     for (const id of ids) start('kafka', id)
     await allInSync()
+    expect(await insideChecksums()).toEqual(ofGregor)
     expect(await java('dump')).toEqual(inKafka)
   })
 })

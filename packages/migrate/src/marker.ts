@@ -4,6 +4,10 @@ import { join, resolve } from 'node:path'
 export const MARKER_FILE = 'from-kafka.json'
 /** Beside the marker of a controller's metadata folder: Kafka's metadata, as a batch of Gregor's records. */
 export const RECORDS_FILE = 'from-kafka.metadata'
+/** In the metadata directory, until the check of the first start is finished: what Kafka's files hold. */
+export const INVENTORY_FILE = 'from-kafka.inventory.json'
+/** Beside it: the result of that check. */
+export const CHECK_FILE = 'from-kafka.check.json'
 export const KAFKA_METADATA_FOLDER = '__cluster_metadata-0'
 
 /**

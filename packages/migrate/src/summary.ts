@@ -1,4 +1,6 @@
 import { sizeText } from '@gregor/base'
+import { type CheckResult, resultText } from './check/check-result.ts'
+import { countInventory, type Counts, countsText, type Inventory } from './check/inventory.ts'
 import { counted } from './findings.ts'
 import type { KafkaImage } from './kafka/kafka-image.ts'
 import type { KafkaNode } from './node.ts'
@@ -19,6 +21,8 @@ export interface Plan {
   readonly nodeId: number
   readonly brokers: readonly number[]
   readonly metadata: Readonly<Record<keyof typeof nouns, number>>
+  /** What the files of this node hold. */
+  readonly found: Counts
   readonly folders: readonly {
     readonly kafka: string
     readonly gregor: string
@@ -45,9 +49,10 @@ export function planOf(found: {
   readonly clusterId: string
   readonly image: KafkaImage
   readonly dirs: readonly DirPlan[]
+  readonly inventory: Inventory
   readonly notes: readonly string[]
 }): Plan {
-  const { node, clusterId, image, dirs, notes } = found
+  const { node, clusterId, image, dirs, inventory, notes } = found
   const partitions = [...image.topics.values()].flatMap((topic) => topic.partitions)
   return {
     clusterId,
@@ -63,6 +68,7 @@ export function planOf(found: {
       quotas: image.quotas.size,
       tokens: image.tokens.size
     },
+    found: countInventory(inventory),
     folders: dirs.map((dir) => ({
       kafka: dir.path,
       gregor: dir.target,
@@ -74,7 +80,7 @@ export function planOf(found: {
   }
 }
 
-export function planText({ clusterId, nodeId, brokers, metadata, folders, notes }: Plan): string {
+export function planText({ clusterId, nodeId, brokers, metadata, found, folders, notes }: Plan): string {
   const contents = (Object.keys(nouns) as (keyof typeof nouns)[])
     .filter((kind) => metadata[kind] > 0 || kind === 'topics')
     .map((kind) => counted(metadata[kind], nouns[kind]))
@@ -83,6 +89,7 @@ export function planText({ clusterId, nodeId, brokers, metadata, folders, notes 
     `Node ${nodeId} of the Kafka cluster ${clusterId} can be taken over.`,
     `  brokers   ${brokers.join(', ')}`,
     `  metadata  ${contents.join(', ')}`,
+    `  found     ${countsText(found)}`,
     ...folders.flatMap(({ kafka, gregor, replicas, linked, copied }) => [
       `  folder    ${gregor}, from ${kafka}`,
       ...(replicas === 0
@@ -93,14 +100,21 @@ export function planText({ clusterId, nodeId, brokers, metadata, folders, notes 
   ].join('\n')
 }
 
+const LISTED_MISMATCHES_MAX = 50
+
 /** `start` is the command that starts Gregor. */
-export function outcomeText(outcome: Outcome, start: string): string {
-  const next = `Do the same on the other nodes of the cluster, brokers and controllers. Then start Gregor on each:\n\n  ${start}`
+export function outcomeText(outcome: Outcome, start: string, check?: CheckResult): string {
+  const next =
+    `Do the same on the other nodes of the cluster, brokers and controllers. Then start Gregor on each:\n\n  ${start}\n\n` +
+    'Gregor then checks that it serves everything that was found here. Run this command again to see the result.'
   const texts: Record<Outcome, string> = {
-    built: `Done. Kafka's folders are unchanged: to go back, stop Gregor and start Kafka.\n${next}`,
+    built: `Done. The new logs end where Kafka's do, and the coordinators can read and find all their records.\nKafka's files are unchanged: to go back, stop Gregor and start Kafka.\n${next}`,
     checked: 'This was a dry run: nothing was changed.',
     'already built': `This node has already been taken over. Nothing was changed.\n${next}`,
     'in use': `This node has already been taken over, and Gregor has run on it. Nothing was changed. This starts it:\n\n  ${start}`
   }
-  return texts[outcome]
+  if (check === undefined) return texts[outcome]
+  const listed = check.mismatches.slice(0, LISTED_MISMATCHES_MAX).map((mismatch) => `- ${mismatch}.`)
+  if (check.mismatches.length > listed.length) listed.push('With --json, all errors are listed.')
+  return [texts[outcome], '', resultText(check), ...listed].join('\n')
 }

@@ -273,9 +273,11 @@ describe('a dry run while Kafka runs', () => {
 
   test('prints the plan although batches are half written, and changes nothing', async () => {
     await running([kafka.partitionChange('t', { isr: [1] })])
+    await truncate(inLog(4, '.index'), 10 * 2 ** 20)
     const before = await folderChecksums(host.folder)
     const { outcome, plan, notes } = await host.migrate({ isDryRun: true })
     expect([outcome, plan.metadata.topics, plan.folders[0]!.linked.files]).toEqual(['checked', 1, 7])
+    expect(plan.folders[0]!.copied.bytes).toBeLessThan(10_000)
     expect(notes).toMatch(/Kafka is running[^]*Replicas of t-0 are out of sync/)
     expect(await folderChecksums(host.folder)).toEqual(before)
   })
@@ -423,6 +425,11 @@ describe('a second try', () => {
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last try')
     expect((await start())?.metadata).toMatchObject({ endOffset: 6 })
+  })
+
+  test('builds again what an earlier release has built but not used', async () => {
+    await again(() => rm(host.path('data-gregor', 'from-kafka.check.json')))
+    expect(await host.migrate()).toMatchObject({ outcome: 'built', notes: expect.stringContaining('earlier version') })
   })
 
   test('is refused when both have run', async () => {

@@ -3,7 +3,7 @@ import { noMetrics, silentLogger } from '@gregor/base'
 import { CommandError } from '@gregor/cli/faults'
 import { run } from '@gregor/cli/io/run'
 import type { Report } from '@gregor/cli/report'
-import { migrate, MigrationRefused, outcomeText, type Plan, planText } from '@gregor/migrate'
+import { checkResultOf, migrate, MigrationRefused, outcomeText, type Plan, planText, verdictOf } from '@gregor/migrate'
 import { StoreError } from '@gregor/tls'
 import type { NodeConfig } from './config/node-config.ts'
 import { nodeRandom } from './io/node-ports.ts'
@@ -44,7 +44,13 @@ async function takeOver(config: NodeConfig, { from, dryRun, json }: MigrateOptio
     }
   })
   const start = `gregor server ${shellWord(resolve(from))}`
-  return { json: { outcome, ...plan, start }, text: outcomeText(outcome, start) }
+  const result = outcome === 'in use' ? await checkResultOf(config) : undefined
+  const check = result && { verdict: verdictOf(result), ...result }
+  return {
+    json: { outcome, ...plan, start, check },
+    text: outcomeText(outcome, start, result),
+    healthy: check?.verdict !== 'failed'
+  }
 }
 
 function refuse(reasons: readonly string[]): never {

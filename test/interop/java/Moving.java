@@ -20,6 +20,9 @@ import org.apache.kafka.common.serialization.*;
  */
 public class Moving {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+    private static final List<String> GROUPS = names("group", 300);
+    private static final List<String> IDLE_IDS = names("idle", 200);
+    private static final List<KafkaProducer<String, String>> undecided = new ArrayList<>();
     private static String bootstrap;
     private static String login;
     private static DelegationToken token;
@@ -50,7 +53,7 @@ public class Moving {
     }
 
     private static Map<String, Object> settings(Object... pairs) {
-        Map<String, Object> all = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "reconnect.backoff.max.ms", 200));
+        Map<String, Object> all = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "reconnect.backoff.max.ms", 200, "default.api.timeout.ms", 300_000, "max.block.ms", 300_000));
         for (int at = 0; at < pairs.length; at += 2) all.put((String) pairs[at], pairs[at + 1]);
         return all;
     }
@@ -85,13 +88,14 @@ public class Moving {
             topic("payments", 3, Map.of("segment.ms", "1")),
             topic("trimmed", 3, Map.of("message.timestamp.type", "LogAppendTime")),
             topic("librdkafka", 3, Map.of()),
+            topic("undecided", 3, Map.of()),
             topic("kafkajs", 1, Map.of()),
             topic("gone", 1, Map.of("retention.ms", "123456789")),
             topic("table", 1, Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0")))).all().get();
         admin.deleteTopics(List.of("gone")).all().get();
         // A leader that is not ready refuses a producer's first batch, but may take the second. The first is then out of order for good.
         var written = new ArrayList<TopicPartition>();
-        for (String name : List.of("orders", "payments", "trimmed")) for (int index = 0; index < 3; index++) written.add(new TopicPartition(name, index));
+        for (String name : List.of("orders", "payments", "trimmed", "undecided")) for (int index = 0; index < 3; index++) written.add(new TopicPartition(name, index));
         read(written, "read_uncommitted");
         idempotent = producer();
         for (String codec : CODECS) {
@@ -102,6 +106,7 @@ public class Moving {
         produce(idempotent, "trimmed", "trimmed", 30);
         admin.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(4))).all().get();
         fillTransactions();
+        fillManyNames();
         fillTable();
         fillSettings();
         members.put("static", consumer("group.id", "static", "group.instance.id", "one", "session.timeout.ms", 600_000, "heartbeat.interval.ms", 500));
@@ -121,6 +126,37 @@ public class Moving {
             }
             if (end.equals("committed")) transactional.commitTransaction();
             if (end.equals("aborted")) transactional.abortTransaction();
+        }
+    }
+
+    /** Their hashes have both signs, and reach all partitions of the internal topics. */
+    private static List<String> names(String prefix, int count) {
+        var random = new Random(count);
+        return random.longs(count).mapToObj(number -> prefix + "-\u00fc-" + Long.toHexString(number)).toList();
+    }
+
+    private static void fillManyNames() throws Exception {
+        var commits = new ArrayList<KafkaFuture<Void>>();
+        for (String group : GROUPS) {
+            var offset = new OffsetAndMetadata(commits.size() + 1);
+            commits.add(admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition("orders", 1), offset)).all());
+        }
+        for (var commit : commits) commit.get();
+        // An admin client registers one transactional id at a time at each broker.
+        var admins = new ArrayList<Admin>();
+        var registrations = new ArrayList<KafkaFuture<Void>>();
+        for (int from = 0; from < IDLE_IDS.size(); from += 10) {
+            admins.add(Admin.create(settings()));
+            registrations.add(admins.get(admins.size() - 1).fenceProducers(IDLE_IDS.subList(from, from + 10)).all());
+        }
+        for (var registration : registrations) registration.get();
+        for (var each : admins) each.close();
+        for (String id : names("undecided", 12)) {
+            var producer = producer("transactional.id", id, "transaction.timeout.ms", 900_000);
+            producer.initTransactions();
+            producer.beginTransaction();
+            produce(producer, "undecided", "open", 1);
+            undecided.add(producer);
         }
     }
 
@@ -205,9 +241,11 @@ public class Moving {
     private static void commit() throws Exception {
         produce(transactional, "payments", "later", 3);
         transactional.commitTransaction();
+        for (var producer : undecided) producer.commitTransaction();
     }
 
     private static void leave() {
+        for (var producer : undecided) producer.close();
         for (var member : members.values()) member.close();
         transactional.close();
         idempotent.close();
@@ -249,12 +287,18 @@ public class Moving {
         var resources = new ArrayList<>(List.of(new ConfigResource(ConfigResource.Type.BROKER, ""), new ConfigResource(ConfigResource.Type.GROUP, "modern")));
         for (String name : names) resources.add(new ConfigResource(ConfigResource.Type.TOPIC, name));
         admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
-            .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
+            .filter(entry -> entry.source().name().startsWith("DYNAMIC") && !entry.name().equals("gregor.balance.enable"))
             .forEach(entry -> lines.add("config " + resource.name() + " " + entry.name() + "=" + entry.value() + " " + entry.source())));
         for (String group : List.of("static", "modern", "copier", "librdkafka", "kafkajs")) {
             admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get()
                 .forEach((partition, offset) -> lines.add("offset " + group + " " + partition + " " + offset.offset() + " " + offset.metadata()));
         }
+        var everything = new HashMap<String, ListConsumerGroupOffsetsSpec>();
+        for (String group : GROUPS) everything.put(group, new ListConsumerGroupOffsetsSpec());
+        admin.listConsumerGroupOffsets(everything).all().get()
+            .forEach((group, offsets) -> offsets.values().forEach(offset -> lines.add("many offsets " + group + " " + offset.offset())));
+        admin.describeTransactions(IDLE_IDS).all().get()
+            .forEach((id, described) -> lines.add("many ids " + id + " " + described.producerId() + " " + described.producerEpoch()));
         for (var transaction : admin.listTransactions().all().get()) lines.add("transaction " + transaction.transactionalId() + " " + transaction.producerId() + " " + transaction.state());
         for (var acl : admin.describeAcls(AclBindingFilter.ANY).values().get()) lines.add("acl " + acl);
         lines.add("users " + admin.describeUserScramCredentials().all().get());

@@ -25,7 +25,7 @@ export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
   /** Who may send it. */
   readonly access: Access<unknown, unknown>
-  /** Other brokers send it too: coordinators ask leaders of partitions, and leaders ask coordinators. */
+  /** Other brokers send it too: coordinators ask leaders of partitions, leaders ask coordinators, and a migrated node checks both. */
   readonly betweenBrokers?: boolean
 }
 

@@ -18,11 +18,15 @@ import {
   RECOVERY_POINT_FILE,
   syncPath
 } from '@gregor/log'
+import type { Inventory } from '../check/inventory.ts'
+import { someOf } from '../findings.ts'
 import { type BorrowedSegment, type Marker, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
 import type { FoundLog } from '../plan/found.ts'
 import type { DirPlan, LogPlan } from '../plan/plan-files.ts'
+import { refuse } from '../refusal.ts'
+import { saveInventory } from './check-files.ts'
 import { gregorFolderOf } from './gregor-folder.ts'
-import { LOGS_AT_ONCE } from './read-log-dir.ts'
+import { LOGS_AT_ONCE, readLogDir } from './read-log-dir.ts'
 import { isNoContent } from './targets.ts'
 
 export interface Build {
@@ -33,6 +37,7 @@ export interface Build {
   readonly origin: Origin
   /** Of a controller: the encoded metadata. */
   readonly records: Uint8Array | undefined
+  readonly inventory: Inventory
   readonly random: Random
   /** Called when the folders are locked, and again before they count. Throws if they must not be built. */
   readonly check: () => Promise<void>
@@ -74,9 +79,27 @@ async function fillFolders(build: Build): Promise<void> {
     await writeFile(path, records, { mode: 0o600 })
     await syncPath(path)
   }
+  for (const dir of dirs) await verifyLogs(dir)
+  await saveInventory(dirs[0]!.target, build.inventory)
   await build.check()
   for (const [index, { path }] of [...dirs.entries()].toReversed())
     await writeMarker(path, { origin, borrowed: borrowed[index]! })
+}
+
+/** Compares the built logs with those that were found in Kafka's directory, not with the plan that was made from them. */
+async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
+  const segmentsOf = ({ files }: FoundLog): string =>
+    [...files].filter(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0).join()
+  const state = logs.some(({ log }) => log.endOffset === undefined) ? 'killed' : 'stopped'
+  const built = new Map((await readLogDir(target, state)).logs.map((log) => [log.name, log]))
+  const different = logs.flatMap(({ log }) => {
+    const copy = built.get(log.name)
+    return copy !== undefined && copy.endOffset === log.endOffset && segmentsOf(copy) === segmentsOf(log)
+      ? []
+      : log.name
+  })
+  if (different.length > 0)
+    refuse(`The log of ${someOf(different)} in ${target} differs from that in ${path}. Check the disk, and try again`)
 }
 
 function writeMarker(kafkaFolder: string, marker: Marker): Promise<void> {

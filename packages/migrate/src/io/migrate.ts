@@ -1,6 +1,7 @@
 import { addressText, asError, type Random } from '@gregor/base'
 import { FolderLockedError } from '@gregor/log'
-import { encodeMetadataBatch } from '@gregor/metadata'
+import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '@gregor/metadata'
+import type { CheckResult } from '../check/check-result.ts'
 import { Findings } from '../findings.ts'
 import type { Origin } from '../marker.ts'
 import type { KafkaNode } from '../node.ts'
@@ -10,9 +11,11 @@ import { planFiles } from '../plan/plan-files.ts'
 import { MigrationRefused, refuse } from '../refusal.ts'
 import { type Outcome, type Plan, planOf } from '../summary.ts'
 import { buildFolders } from './build.ts'
+import { readResult } from './check-files.ts'
 import { gregorFolderOf } from './gregor-folder.ts'
 import { kafkaLogEnd } from './markers.ts'
 import { checkStopped, type FoundNode, heldLock, readNode } from './read-node.ts'
+import { takeInventory } from './take-inventory.ts'
 import { canLinkFrom, checkRoom, findEarlierTry, noteSurprises } from './targets.ts'
 
 export interface MigrateOptions {
@@ -31,6 +34,11 @@ export async function migrate(node: KafkaNode, options: MigrateOptions): Promise
   }
 }
 
+/** How far Gregor has checked a node that was taken over. Undefined if an earlier release built its directories. */
+export function checkResultOf({ metadataDir }: KafkaNode): Promise<CheckResult | undefined> {
+  return readResult(gregorFolderOf(metadataDir))
+}
+
 async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: MigrateOptions): Promise<Outcome> {
   const isRunning = isDryRun && (await heldLock(node)) !== undefined
   if (!isDryRun) await checkStopped(node)
@@ -41,6 +49,10 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   if (earlier === 'unfinished') findings.note("An earlier try was interrupted. Gregor's folders are built anew")
   if (earlier === 'outdated')
     findings.note("Kafka has run since the last try, and Gregor has not. Gregor's folders are built anew")
+  if (earlier === 'unchecked')
+    findings.note(
+      'An earlier version of Gregor has built the directories, and has not run on them. They are built again'
+    )
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
   const found = await readNode(node, { isRunning, findings })
   const { image, clusterId } = found
@@ -50,6 +62,10 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   checkFormats(found.dirs, findings)
   if (isRunning) noteRunning(image, findings)
   else checkLogs(image, node.nodeId, found.dirs, findings)
+  const batch = encodeMetadataBatch(records)
+  const imported = new MetadataStore()
+  imported.restore(1, decodeMetadataBatch(batch))
+  const inventory = await takeInventory(found, { nodeId: node.nodeId, imported, findings })
   const linkable = []
   for (const dir of found.dirs) {
     const canLink = await canLinkFrom(dir.path, { isDryRun, findings })
@@ -59,14 +75,15 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   await checkRoom(node, dirs, findings)
   await noteSurprises(dirs, findings)
   findings.refuseIfAny()
-  onPlan(planOf({ node, clusterId, image, dirs, notes: findings.notes }))
+  onPlan(planOf({ node, clusterId, image, dirs, inventory, notes: findings.notes }))
   if (isDryRun) return 'checked'
   await buildFolders({
     dirs,
     nodeId: node.nodeId,
     clusterId,
     origin: originOf(node, found, logEnd),
-    records: node.roles.controller ? encodeMetadataBatch(records) : undefined,
+    records: node.roles.controller ? batch : undefined,
+    inventory,
     random,
     check: async () => {
       await checkStopped(node)

@@ -16,7 +16,8 @@ import {
   parsePartitionFolder,
   parsePartitionMetadata,
   PARTITION_METADATA_FILE,
-  RECOVERY_POINT_FILE
+  RECOVERY_POINT_FILE,
+  TIME_INDEX_SUFFIX
 } from '@gregor/log'
 import {
   BATCH_HEADER_BYTES,
@@ -86,14 +87,16 @@ async function readCheckpoint(path: string): Promise<ReadonlyMap<string, number>
   return parseOffsetCheckpoint(text) ?? refuse(`${path} is damaged. ${restartKafka}`)
 }
 
+export async function listFiles(folder: string): Promise<FoundLog['files']> {
+  const names = (await readdir(folder)).toSorted()
+  return new Map(await Promise.all(names.map(async (name) => [name, (await stat(join(folder, name))).size] as const)))
+}
+
 async function readLog(
   folder: string,
   state: KafkaState
 ): Promise<Pick<FoundLog, 'topicId' | 'magic' | 'files' | 'leaderEpoch' | 'endOffset'>> {
-  const names = (await readdir(folder)).toSorted()
-  const files = new Map(
-    await Promise.all(names.map(async (name) => [name, (await stat(join(folder, name))).size] as const))
-  )
+  const files = await listFiles(folder)
   const bases = offsetsOf({ files }, LOG_SUFFIX)
   let magic: number = MAGIC_V2
   for (const base of bases) {
@@ -103,11 +106,17 @@ async function readLog(
   const epochs = parseEpochCheckpoint((await readText(join(folder, LEADER_EPOCH_FILE))) ?? '')
   return {
     topicId: parsePartitionMetadata((await readText(join(folder, PARTITION_METADATA_FILE))) ?? ''),
-    files,
+    files: state === 'running' ? withoutOpenIndexes(files, bases.at(-1) ?? 0) : files,
     leaderEpoch: epochs?.at(-1)?.epoch ?? -1,
     magic,
     endOffset: state === 'stopped' ? await findEnd(folder, bases.at(-1), files) : undefined
   }
+}
+
+/** Kafka preallocates 10 MiB for each index of the active segment, and trims them when it stops. */
+function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): FoundLog['files'] {
+  const open = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => offsetFileName(activeBase, suffix))
+  return new Map([...files].filter(([name]) => !open.includes(name)))
 }
 
 /** Formats have only become newer within a log, so the first batch of a segment tells. */

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { groupBy, sizeText } from '@gregor/base'
 import { nodeFileSystem } from '@gregor/log'
 import type { Findings } from '../findings.ts'
-import { folderBeside, MARKER_FILE } from '../marker.ts'
+import { CHECK_FILE, folderBeside, MARKER_FILE } from '../marker.ts'
 import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
 import { type DirPlan, totalOf } from '../plan/plan-files.ts'
 import { refuse } from '../refusal.ts'
@@ -17,9 +17,9 @@ export const isNoContent = (name: string): boolean =>
 
 /**
  * What earlier tries have left. 'built' and 'in use' need nothing more. What is 'outdated' or 'unfinished' has no record of its own,
- * and is built anew.
+ * and is built again. So is what an earlier release has built without a check ('unchecked').
  */
-export type EarlierTry = 'none' | 'unfinished' | 'outdated' | 'built' | 'in use'
+export type EarlierTry = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 
 /** Refuses when Gregor's folders have something that only they have. */
 export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
@@ -40,7 +40,8 @@ export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
     )
   }
   if (hasKafkaRun) return 'outdated'
-  if (markers.every((marker) => marker?.origin !== undefined)) return 'built'
+  if (markers.every((marker) => marker?.origin !== undefined))
+    return existsSync(join(targets[0]!, CHECK_FILE)) ? 'built' : 'unchecked'
   return markers.every((marker) => marker === undefined) ? 'none' : 'unfinished'
 }
 

@@ -72,11 +72,11 @@ interface State {
   readonly removing?: readonly number[]
 }
 
-/** Partition 0, in leader epoch 5 and partition epoch 7. */
-export function partition(name: string, replicas: readonly number[], state: State = {}): Buffer {
+/** Partition 0 unless `index` is given, in leader epoch 5 and partition epoch 7. */
+export function partition(name: string, replicas: readonly number[], state: State & { index?: number } = {}): Buffer {
   const { isr = replicas, leader = isr[0] ?? -1, elr = [], lastKnownElr = [], adding = [], removing = [] } = state
   const write: Write = (writer) => {
-    writer.int32(0)
+    writer.int32(state.index ?? 0)
     writer.uuid(uuidOf(name))
     for (const list of [replicas, isr, removing, adding]) ids(list)(writer)
     for (const value of [leader, 5, 7]) writer.int32(value)

@@ -72,6 +72,7 @@ export interface RunningNode {
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly shareStates: ShareStates
+  readonly brokers: BrokerRequests
   readonly logs: LogManager
   readonly shares: KafkaBroker['shares']
   /** Undefined = this node has no bucket. */
@@ -277,7 +278,16 @@ class Node {
 
   get parts(): Pick<
     RunningNode,
-    'controller' | 'replicas' | 'groups' | 'transactions' | 'shareStates' | 'shares' | 'tier' | 'http' | 'serveHttp'
+    | 'controller'
+    | 'replicas'
+    | 'groups'
+    | 'transactions'
+    | 'shareStates'
+    | 'brokers'
+    | 'shares'
+    | 'tier'
+    | 'http'
+    | 'serveHttp'
   > {
     return {
       controller: this.#controller!,
@@ -285,6 +295,7 @@ class Node {
       groups: this.#groups!,
       transactions: this.#transactions!,
       shareStates: this.#shareStates!,
+      brokers: this.#brokerRequests!,
       shares: this.#broker!.shares,
       tier: this.#tier,
       http: this.#http.node,

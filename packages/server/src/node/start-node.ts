@@ -97,6 +97,8 @@ async function startOnFolders(
 ): Promise<GregorNode> {
   const logger = loggers.root
   const takenOver = await openTakenOver(config, logger)
+  const migration =
+    takenOver && (await (await import('./migration-check.ts')).openMigrationCheck(takenOver, { config, logger }))
   await prepareZstd()
   const metrics = createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: ownsProcess })
   let node: RunningNode | undefined
@@ -152,7 +154,7 @@ async function startOnFolders(
     const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
     node = await runNode({
       config,
-      takenOver,
+      takenOver: migration?.takenOver,
       platform: hostPlatform({
         ownsProcess,
         loggers,
@@ -179,6 +181,7 @@ async function startOnFolders(
     throw error
   }
   const running = node
+  const migrationCheck = migration?.start(running)
   const recorder = new Recorder(running, metrics)
   const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
   const certificates = watchCertificates(listeners, nodeScheduler)
@@ -197,7 +200,7 @@ async function startOnFolders(
       stopping = true
       certificates.cancel()
       recorder.stop()
-      await running.stop()
+      await Promise.all([migrationCheck?.stop(), running.stop()])
       await Promise.all([preparer.close(), compaction.close(), folderSurvey.close()])
       stopGauges()
       admin.close()

@@ -1,0 +1,162 @@
+import { asError, groupBy, NO_BROKER, TopicId } from '@gregor/base'
+import type { MetadataImage, PartitionImage } from '@gregor/metadata'
+import { type Ask, askCoordinator, epochEnds, recordedSince, type Served } from './ask-cluster.ts'
+import { type CheckResult, PENDING_METADATA } from './check-result.ts'
+import { compareMetadata } from './compare-metadata.ts'
+import {
+  countEntries,
+  type Counts,
+  type Entry,
+  entryId,
+  entryName,
+  type Inventory,
+  type LogInventory,
+  logName,
+  NO_OFFSET,
+  sumCounts
+} from './inventory.ts'
+
+export interface CheckedCluster {
+  readonly nodeId: number
+  readonly image: MetadataImage
+  readonly broker: (id: number) => Ask
+  /** The broker that FindCoordinator names for a key. */
+  readonly coordinatorOf: (topic: string, key: string) => number
+}
+
+interface Finding {
+  readonly served: Partial<Counts>
+  readonly changed: number
+  readonly mismatches: readonly string[]
+}
+
+/** A coordinator may show a change before its record is committed, so a difference must appear in this many rounds. */
+const ROUNDS_FOR_MISMATCH = 5
+
+/** The members of a classic group are in the record of the group. */
+const recordIdOf = (entry: Entry): string =>
+  entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
+
+/** Checks that the cluster serves what Kafka's files on this node hold, while clients are already changing it. */
+export class ServedCheck {
+  /** Why the last request failed. */
+  lastProblem: string | undefined
+  readonly #inventory: Inventory
+  readonly #cluster: CheckedCluster
+  readonly #pending: Set<string>
+  readonly #failedRounds = new Map<string, number>()
+  #found: Omit<CheckResult, 'pending'>
+
+  constructor(inventory: Inventory, cluster: CheckedCluster, saved: CheckResult) {
+    this.#inventory = inventory
+    this.#cluster = cluster
+    this.#pending = new Set(saved.pending)
+    this.#found = saved
+  }
+
+  get result(): CheckResult {
+    return { ...this.#found, pending: [...this.#pending] }
+  }
+
+  /** `isOwnCopy`: the cluster has just started from this node's copy of Kafka's metadata. Other copies may be older. */
+  checkMetadata({ isOwnCopy }: { readonly isOwnCopy: boolean }): void {
+    if (!this.#pending.has(PENDING_METADATA)) return
+    const { served, mismatches } = compareMetadata(this.#inventory, this.#cluster.image)
+    const finding = isOwnCopy ? { changed: 0, mismatches } : { changed: mismatches.length, mismatches: [] }
+    this.#finish(PENDING_METADATA, { served, ...finding })
+  }
+
+  /** Checks the pending logs whose leaders respond. Call it again until none is pending. */
+  async checkLogs(): Promise<void> {
+    const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
+    for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {
+      if (leader === NO_BROKER) continue
+      // `checkMetadata` has seen the topics, so these were deleted afterwards.
+      if (leader === undefined)
+        for (const log of led) this.#finish(logName(log), { served: {}, changed: 1, mismatches: [] })
+      else await this.#attempt(() => this.#checkAt(leader, led))
+    }
+  }
+
+  #partitionOf({ topicId, partition }: LogInventory): PartitionImage | undefined {
+    return this.#cluster.image.topics.get(TopicId(topicId))?.partitions[partition]
+  }
+
+  async #checkAt(leader: number, logs: readonly LogInventory[]): Promise<void> {
+    // This node's copy of Kafka's metadata may end with epochs that were never committed.
+    const asked = logs.map((log) => ({
+      ...log,
+      leaderEpoch: Math.min(log.leaderEpoch, this.#partitionOf(log)?.leaderEpoch ?? Infinity)
+    }))
+    const ends = await epochEnds(this.#cluster.broker(leader), asked)
+    for (const log of logs) {
+      const name = logName(log)
+      const end = ends.get(name)
+      if (end === undefined) continue
+      await this.#attempt(async () => {
+        const finding = await this.#checkLog(log, { leader, end })
+        const rounds = (this.#failedRounds.get(name) ?? 0) + 1
+        if (finding.mismatches.length === 0 || rounds === ROUNDS_FOR_MISMATCH) this.#finish(name, finding)
+        else this.#failedRounds.set(name, rounds)
+      })
+    }
+  }
+
+  async #checkLog(log: LogInventory, { leader, end }: Record<'leader' | 'end', number>): Promise<Finding> {
+    // As in Kafka, a new leader may lack records that were not committed.
+    const isOwnLog = log.wasLeader && leader === this.#cluster.nodeId
+    const required = isOwnLog ? log.endOffset : log.committedOffset
+    if (end < required) {
+      const mismatch = `${logName(log)} ends at offset ${required} in Kafka's files, but at ${end} on broker ${leader}`
+      return { served: {}, changed: 0, mismatches: [mismatch] }
+    }
+    const served = await this.#askCoordinators(log)
+    const valueOf = (entry: Entry): string | undefined =>
+      served.values.get(entryId(entry)) ?? (entry.kind === 'offset' ? NO_OFFSET : undefined)
+    const isServed = (entry: Entry): boolean => [entry.value, ...(entry.pending ?? [])].includes(valueOf(entry)!)
+    const different = log.entries.filter((entry) => !isServed(entry))
+    let lost = different.filter(
+      ({ recordOffset, protocol, owner }) =>
+        recordOffset < required && !(protocol === 'classic' && served.rebalancing.has(owner))
+    )
+    const ask = this.#cluster.broker(leader)
+    if (lost.length > 0) {
+      const changed = await recordedSince(ask, log, required)
+      lost = lost.filter((entry) => !changed.has(recordIdOf(entry)))
+    }
+    // If this node was down for long, compaction has removed the records of deleted keys together with their tombstones.
+    if (lost.length > 0 && !isOwnLog) {
+      const present = await recordedSince(ask, log, 0)
+      lost = lost.filter((entry) => present.has(recordIdOf(entry)))
+    }
+    return {
+      served: { logEnds: 1, ...countEntries(log.entries.filter(isServed)) },
+      changed: different.length - lost.length,
+      mismatches: lost.map(
+        (entry) =>
+          `In ${logName(log)}, Kafka has ${entryName(entry)} (${entry.value}), but Gregor serves ${served.values.get(entryId(entry)) ?? 'nothing'}`
+      )
+    }
+  }
+
+  async #askCoordinators({ topic, entries }: LogInventory): Promise<Served> {
+    const served: Served = { values: new Map(), rebalancing: new Set() }
+    for (const [broker, some] of groupBy(entries, ({ owner }) => this.#cluster.coordinatorOf(topic, owner)))
+      await askCoordinator(this.#cluster.broker(broker), some, served)
+    return served
+  }
+
+  async #attempt(work: () => Promise<void>): Promise<void> {
+    await work().catch((error: unknown) => (this.lastProblem = asError(error).message))
+  }
+
+  #finish(name: string, { served, changed, mismatches }: Finding): void {
+    const found = this.#found
+    this.#pending.delete(name)
+    this.#found = {
+      served: sumCounts(found.served, served),
+      changed: found.changed + changed,
+      mismatches: mismatches.length === 0 ? found.mismatches : [...found.mismatches, ...mismatches]
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { nodeFileSystem } from '@gregor/log'
+import { type CheckResult, PENDING_METADATA } from '../check/check-result.ts'
+import { type Inventory, logName, sumCounts } from '../check/inventory.ts'
+import { CHECK_FILE, INVENTORY_FILE } from '../marker.ts'
+
+async function readJson<Content>(path: string): Promise<Content | undefined> {
+  if (!existsSync(path)) return undefined
+  try {
+    return JSON.parse(await readFile(path, 'utf8')) as Content
+  } catch (cause) {
+    throw new Error(`${path} cannot be read. Restore it, or delete it to skip the check of the migration`, { cause })
+  }
+}
+
+/** Undefined after the check, and in directories that an earlier release has built. */
+export const readInventory = (metadataDir: string): Promise<Inventory | undefined> =>
+  readJson(join(metadataDir, INVENTORY_FILE))
+
+export const readResult = (metadataDir: string): Promise<CheckResult | undefined> =>
+  readJson(join(metadataDir, CHECK_FILE))
+
+export const saveResult = (metadataDir: string, result: CheckResult): Promise<void> =>
+  nodeFileSystem.replaceFile(join(metadataDir, CHECK_FILE), `${JSON.stringify(result, undefined, 2)}\n`)
+
+/** Prepares the check of the first start. */
+export async function saveInventory(metadataDir: string, inventory: Inventory): Promise<void> {
+  await nodeFileSystem.replaceFile(join(metadataDir, INVENTORY_FILE), JSON.stringify(inventory))
+  const pending = [PENDING_METADATA, ...inventory.logs.map(logName)]
+  await saveResult(metadataDir, { pending, served: sumCounts(), changed: 0, mismatches: [] })
+}
