@@ -1,5 +1,13 @@
 import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
-import { allQuotas, delegationTokens, features, finalizedLevel, scramCredential, scramSecret } from '@gregor/metadata'
+import {
+  aclVersion,
+  allQuotas,
+  delegationTokens,
+  features,
+  finalizedLevel,
+  scramCredential,
+  scramSecret
+} from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
 import { Host } from './support/host.ts'
 import { clusterId } from './support/kafka-folder.ts'
@@ -116,7 +124,7 @@ describe("Kafka's metadata", () => {
       kafka.record(21, 0, (writer) => writer.int8(1)),
       'still depends on ZooKeeper'
     ],
-    ['an ACL for a range of addresses', kafka.acl('eve', '10.0.0.0/8'), 'ranges 10.0.0.0/8']
+    ['an ACL for an invalid range of addresses', kafka.acl('eve', '10.0.0.0/88'), 'ranges 10.0.0.0/88']
   ])('is refused with %s', async (_, record, reason) => {
     expect(await refusal(record)).toContain(reason)
   })
@@ -240,6 +248,12 @@ describe('configs', () => {
       /remote\.storage\.enable of a is true: part of the records are in remote storage.*\n.*retention\.ms of b is not valid/
     )
   })
+})
+
+test('imports an ACL for a range of addresses, with the feature level that keeps earlier versions out', async () => {
+  const { image } = await imported(kafka.acl('eve', '10.0.0.0/8'))
+  expect([...image.acls.values()]).toMatchObject([{ host: '10.0.0.0/8' }])
+  expect(finalizedLevel(image, aclVersion)).toBe(1)
 })
 
 describe('the balancer', () => {

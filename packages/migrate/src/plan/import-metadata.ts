@@ -1,5 +1,9 @@
 import { BrokerEpoch, BrokerId, PartitionIndex, type Random, TopicId } from '@gregor/base'
 import {
+  aclVersion,
+  featureRecord,
+  hostProblem,
+  isHostRange,
   kafkaIncarnationId,
   type MetadataRecord,
   quotaRecord,
@@ -68,13 +72,15 @@ function importAccess(
   random: Random,
   findings: Findings
 ): MetadataRecord[] {
-  const ranges = [...new Set([...acls.values()].map(({ host }) => host))].filter((host) => host.includes('/'))
-  if (ranges.length > 0) {
+  const ranges = [...new Set([...acls.values()].map(({ host }) => host))].filter(isHostRange)
+  const invalid = ranges.filter((range) => hostProblem(range) !== undefined)
+  if (invalid.length > 0) {
     findings.obstacle(
-      `ACLs name the address ranges ${someOf(ranges)}, which Gregor would not match. Replace them in Kafka by single addresses`
+      `ACLs name the address ranges ${someOf(invalid)}, which are not valid and which Gregor would not match. Correct them in Kafka`
     )
   }
   return [
+    ...(ranges.length > 0 ? [featureRecord(aclVersion, 1)] : []),
     ...Array.from(acls.values(), (acl): MetadataRecord => ({ type: 'acl', acl })),
     ...Array.from(credentials.values(), ({ user, mechanism, credential }) =>
       scramCredentialRecord(user, mechanism, credential)
