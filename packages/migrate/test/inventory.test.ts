@@ -108,6 +108,6 @@ describe('the inventory of an offset', () => {
   ])('%s', (_, records, expected) => {
     const replay = new EntryReplay(OFFSETS, () => true)
     for (const [index, { batch }] of records.entries()) replay.batch(batch(index), 0, 0)
-    expect(replay.entries().map(({ value, pending }) => [value, pending])).toEqual(expected)
+    expect(replay.finish().entries.map(({ value, pending }) => [value, pending])).toEqual(expected)
   })
 })

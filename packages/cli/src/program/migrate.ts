@@ -15,7 +15,7 @@ export function addMigrate(
     'take over the folders of a stopped Apache Kafka node, or mirror a running cluster'
   )
     .requiredOption('--from <file>', 'the server.properties of a Kafka node; with --live also host:port of a broker')
-    .option('--dry-run', 'check everything and say what would be, without building anything')
+    .option('--dry-run', 'check everything and say what would be, without building anything; works while Kafka runs')
     .option('--live', 'prepare MirrorMaker 2 to copy Kafka to the cluster at --bootstrap, or say how far it is')
     .option('--from-config <file>', 'with --live: as --command-config, for Kafka')
     .option('--output <file>', "with --live: MirrorMaker's file, which is never overwritten", 'mm2.properties')

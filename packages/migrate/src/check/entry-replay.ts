@@ -1,4 +1,5 @@
 import { asError } from '@gregor/base'
+import { internalTopics } from '@gregor/metadata'
 import {
   attributesOf,
   ControlRecordType,
@@ -17,6 +18,7 @@ import { type Entry, entryId, type EntryKey, NO_OFFSET, shareStateValue, transac
 import { entryKeyOf } from './kafka-keys.ts'
 
 export const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024
+const OFFSET_KEY_PREFIX = '\u0000\u0001'
 const SHARE_UPDATE_TYPE = 1
 /** By their numbers in the records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
@@ -44,12 +46,16 @@ interface KeyedRecord {
 /** Replays one partition of a coordinator's topic as Kafka does, and keeps what the check compares. */
 export class EntryReplay {
   /** By key. */
-  readonly skipped = new Map<string, SkippedRecord>()
+  readonly #skipped = new Map<string, SkippedRecord>()
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
+  /** The last record of each key whose earlier records do not matter. Most of a log is never decoded that way. */
+  readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
+  /** Keys that were written in a transaction. The order of their records and markers matters. */
+  readonly #transactional = new Set<string>()
 
   /** `decode` is the coordinator's decoder. It only shows which records the coordinator cannot read. */
   constructor(topic: string, decode: (key: Buffer, value: Buffer | null) => unknown) {
@@ -63,11 +69,40 @@ export class EntryReplay {
     for (const { key, value, offset } of recordsOf(buffer, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })) {
       if (offset < startOffset || key === null) continue
       if (isControl(attributes)) this.#endTransaction(producerIdOf(buffer, at), key, offset)
-      else this.#record({ key, value, offset }, producerId)
+      else this.#deferOrApply({ key, value, offset }, producerId)
     }
   }
 
-  entries(): Entry[] {
+  /** Call it after the last batch. */
+  finish(): { readonly entries: Entry[]; readonly skipped: SkippedRecord[] } {
+    for (const key of this.#deferred.keys()) this.#applyDeferred(key)
+    return { entries: this.#listEntries(), skipped: [...this.#skipped.values()] }
+  }
+
+  #deferOrApply(record: KeyedRecord, producerId: number | undefined): void {
+    const { key, value, offset } = record
+    const text = key.toString('latin1')
+    if (producerId !== undefined) {
+      this.#applyDeferred(text)
+      this.#transactional.add(text)
+    }
+    const replacesAll =
+      this.#topic === internalTopics.transactionState ||
+      (this.#topic === internalTopics.consumerOffsets && text.startsWith(OFFSET_KEY_PREFIX))
+    // The value is copied, because a view would keep the whole read buffer in memory.
+    if (replacesAll && !this.#transactional.has(text))
+      this.#deferred.set(text, { value: value && Buffer.from(value), offset })
+    else this.#record(record, producerId)
+  }
+
+  #applyDeferred(key: string): void {
+    const record = this.#deferred.get(key)
+    if (record === undefined) return
+    this.#deferred.delete(key)
+    this.#record({ ...record, key: Buffer.from(key, 'latin1') }, undefined)
+  }
+
+  #listEntries(): Entry[] {
     const all = new Map(this.#entries)
     for (const [id, byProducer] of this.#pending) {
       const open = [...byProducer.values()]
@@ -83,9 +118,9 @@ export class EntryReplay {
   #record(record: KeyedRecord, producerId: number | undefined): void {
     const { key, value, offset } = record
     const skip = (problem: string | undefined): void => {
-      if (value !== null) this.skipped.set(key.toString('latin1'), { key: Buffer.from(key), offset, problem })
+      if (value !== null) this.#skipped.set(key.toString('latin1'), { key: Buffer.from(key), offset, problem })
     }
-    if (this.skipped.size > 0) this.skipped.delete(key.toString('latin1'))
+    if (this.#skipped.size > 0) this.#skipped.delete(key.toString('latin1'))
     try {
       const entryKey = entryKeyOf(this.#topic, key)
       if (entryKey !== undefined) this.#apply(entryKey, record, producerId)

@@ -69,7 +69,7 @@ export async function takeInventory(
 interface ReadLog {
   readonly endOffset: number
   readonly entries: readonly Entry[]
-  readonly skipped: Iterable<SkippedRecord>
+  readonly skipped: readonly SkippedRecord[]
   readonly damage: string | undefined
 }
 
@@ -95,7 +95,7 @@ async function readLog(folder: string, log: FoundLog, state: KafkaState): Promis
     if (isFlushed) damage = `${path} has no valid batch at byte ${tornAt}`
     break
   }
-  return { endOffset, entries: replay?.entries() ?? [], skipped: replay?.skipped.values() ?? [], damage }
+  return { endOffset, entries: [], skipped: [], ...replay?.finish(), damage }
 }
 
 function decoderOf(topic: string): (key: Buffer, value: Buffer | null) => unknown {
