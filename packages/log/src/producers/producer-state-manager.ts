@@ -16,6 +16,8 @@ const NO_OFFSET = Offset(-1)
 
 /** Limit of producers whose refused batches are remembered. */
 const POSTPONED_MAX = 1_000
+/** How long they are remembered at least: the default of `delivery.timeout.ms` in librdkafka, which is longer than Java's. */
+const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
   readonly firstOffset: Offset
@@ -33,7 +35,7 @@ export class ProducerStateManager {
   /** First offsets of the open transactions, ascending, since transactions are added as they are appended. */
   readonly #open = new SparseMap<ProducerId, Offset>()
   /** Refused batches that their producers will send again, where nothing of the producer is in the log. */
-  readonly #postponed = new SparseMap<ProducerId, PostponedBatch>()
+  readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
   /**
@@ -157,7 +159,11 @@ export class ProducerStateManager {
    */
   expire(nowMs: number, expirationMs: number): number {
     let expired = 0
-    this.#postponed.clear()
+    for (const producerId of this.#postponed.keys()) {
+      const postponed = this.#postponed.get(producerId)!
+      postponed.seenMs ??= nowMs
+      if (nowMs - postponed.seenMs >= POSTPONED_MS) this.#postponed.delete(producerId)
+    }
     for (const entry of this.#entries.values()) {
       entry.silentSinceMs ??= nowMs
       if (entry.transactionStartOffset >= 0 || nowMs - entry.silentSinceMs < expirationMs) continue

@@ -53,6 +53,15 @@ describe('a producer', () => {
     expect(verdict(states, batch(20, { count: 10 }))).toBe('append')
   })
 
+  test('keeps the place of a refused batch for five minutes, however often producers are expired', () => {
+    const states = new ProducerStateManager()
+    states.postpone(batch(0, { count: 10 }))
+    for (const nowMs of [1_000, 2_000, 300_999]) states.expire(nowMs, 86_400_000)
+    expect(verdict(states, batch(10))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
+    states.expire(301_000, 86_400_000)
+    expect(verdict(states, batch(10))).toBe('append')
+  })
+
   test('that gave a refused batch up goes on in a new epoch', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(10))
