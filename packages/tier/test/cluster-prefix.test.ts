@@ -83,10 +83,10 @@ describe.each(['supported', 'refused', 'ignored'])('a store in which conditional
   function store() {
     const made = world()
     const put: Bucket['put'] = made.bucket.put.bind(made.bucket)
-    made.bucket.put = (key, content, { ifAbsent = false } = {}) =>
-      ifAbsent && behavior === 'refused'
+    made.bucket.put = (key, content, options) =>
+      options?.ifAbsent === true && behavior === 'refused'
         ? Promise.reject(new ConditionRefusedError('not implemented'))
-        : put(key, content, { ifAbsent: ifAbsent && behavior === 'supported' })
+        : put(key, content, { ifAbsent: options?.ifAbsent === true && behavior === 'supported' })
     return made
   }
 

@@ -1,23 +1,13 @@
 import type { TopicId } from '@gregor/base'
+import { recoveryIndex } from '../quorum-recovery.ts'
 import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
-import { originOf } from './origins.ts'
-
-/**
- * Which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and leader epochs, so these
- * cannot identify an object. Each term of an active controller therefore has a random id, which is part of the keys of objects.
- */
-export interface TopicHistory {
-  /** By id: the metadata index at which the term ended; null = it has not ended. */
-  readonly terms: Readonly<Record<string, number | null>>
-  /** Objects with a lower leader epoch count whatever their term: they were restored without a record of their terms. */
-  readonly uncheckedBelowEpoch: number
-}
+import { originOf, type TopicHistory } from './origins.ts'
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
 /** Stored as configs of a resource type that Kafka does not have. The key is the id of a term, the value is its end. */
-const resourceType = 1_020
+const resourceType = 1_018
 const open = 'open'
 
 /** Undefined = no controller that has a bucket and records its terms has been active. */
@@ -49,5 +39,6 @@ export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory
 export function withOwnTerms(image: Image, inherited: TopicHistory): TopicHistory {
   const terms = { ...inherited.terms }
   for (const [id, end] of image.configOverrides(resourceType, '')) terms[id] = end === open ? null : Number(end)
-  return { ...inherited, terms }
+  const uncheckedBelowIndex = Math.max(inherited.uncheckedBelowIndex ?? 0, recoveryIndex(image))
+  return { ...inherited, terms, uncheckedBelowIndex }
 }

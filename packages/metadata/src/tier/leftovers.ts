@@ -1,8 +1,8 @@
 import { TopicId } from '@gregor/base'
 import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
-import type { TopicHistory } from './history.ts'
 import type { TopicManifest } from './manifest.ts'
+import type { TopicHistory } from './origins.ts'
 
 /** A deleted topic whose objects are all there. It can come back. */
 export interface KeptTopic {

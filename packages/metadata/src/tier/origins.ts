@@ -1,7 +1,19 @@
 import type { TopicId } from '@gregor/base'
 import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
-import type { TopicHistory } from './history.ts'
+
+/**
+ * Which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and leader epochs, so these
+ * cannot identify an object. Each term of an active controller therefore has a random id, which is part of the keys of objects.
+ */
+export interface TopicHistory {
+  /** By id: the metadata index at which the term ended; null = it has not ended. */
+  readonly terms: Readonly<Record<string, number | null>>
+  /** Objects with a lower leader epoch count whatever their term: they were restored without a record of their terms. */
+  readonly uncheckedBelowEpoch: number
+  /** The same for a metadata index: a quorum that was recovered from a stale copy has forgotten some of its own terms. */
+  readonly uncheckedBelowIndex?: number
+}
 
 /** What the bucket had of a partition when it came back. */
 export interface PartitionOrigin {

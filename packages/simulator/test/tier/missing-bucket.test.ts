@@ -9,7 +9,7 @@ import { startTiered, tiered } from './tiered-stage.ts'
 function restartWithoutBucket({ cluster }: Stage) {
   const node = cluster.nodes.find(({ running }) => running?.controller.isActive === false)!
   node.kill()
-  node.editConfig = (lines) => lines.filter((line) => !(line.split('=')[0]! in bucketSettings))
+  node.editConfig = (lines) => lines.filter((line) => !Object.hasOwn(bucketSettings, line.split('=')[0]!))
   node.boot()
   return node
 }

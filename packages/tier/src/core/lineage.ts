@@ -5,14 +5,17 @@ import type { TierObject } from './object-keys.ts'
 /**
  * - own: a leader of this history has uploaded it
  * - discarded: it was uploaded after the backup from which the cluster was restored
- * - unknown: its key does not say, as with objects of earlier versions
+ * - unknown: its key does not say, as with objects of earlier versions, or the record of its term is lost
  */
 export type Lineage = 'own' | 'discarded' | 'unknown'
 
 export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistory): Lineage {
   if (stamp === undefined) return 'unknown'
   const endIndex = history.terms[stamp.term]
-  if (endIndex === undefined) return lastEpoch < history.uncheckedBelowEpoch ? 'unknown' : 'discarded'
+  if (endIndex === undefined) {
+    const isUnchecked = lastEpoch < history.uncheckedBelowEpoch || stamp.index < (history.uncheckedBelowIndex ?? 0)
+    return isUnchecked ? 'unknown' : 'discarded'
+  }
   return endIndex === null || stamp.index < endIndex ? 'own' : 'discarded'
 }
 
