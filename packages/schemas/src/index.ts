@@ -8,6 +8,8 @@ export {
   integerOf,
   isJsonArray,
   isJsonObject,
+  isSameJson,
+  isUnicode,
   type Json,
   JsonNumber,
   type JsonObject,

@@ -2,7 +2,7 @@ import { err } from '@gregor/base'
 import { checkCompatibility } from './compatibility.ts'
 import { formatSchema, inspectSchema } from './inspect.ts'
 import { compileCodec, type PayloadCodec } from './payload-codec.ts'
-import type { Outcome, Payload, SchemaService, SchemaSource } from './types.ts'
+import type { DecodedPayload, Outcome, Payload, SchemaService, SchemaSource } from './types.ts'
 
 const ANSWER_SIZE_MAX = 64 << 20
 const TOO_LARGE = err({
@@ -23,6 +23,10 @@ export function inlineSchemaService(): SchemaService {
       const codec = codecs.get(source)
       return convertEach(payloads, (payload) => (codec.ok ? codec.value.decode(payload, options) : codec))
     },
+    async decodeAndCheck(source, payloads) {
+      const codec = codecs.get(source)
+      return convertEach(payloads, (payload) => (codec.ok ? codec.value.decodeAndCheck(payload) : codec))
+    },
     async encode(source, texts, options) {
       const codec = codecs.get(source)
       return convertEach(texts, (text) => (codec.ok ? codec.value.encode(text, options) : codec))
@@ -32,7 +36,7 @@ export function inlineSchemaService(): SchemaService {
 }
 
 /** Small items can have large results, and the broker must hold them all. */
-function convertEach<Item, Value extends string | Payload>(
+function convertEach<Item, Value extends string | Payload | DecodedPayload>(
   items: readonly Item[],
   convert: (item: Item) => Outcome<Value>
 ): Outcome<Value>[] {
@@ -40,8 +44,8 @@ function convertEach<Item, Value extends string | Payload>(
   return items.map((item) => {
     if (size > ANSWER_SIZE_MAX) return TOO_LARGE
     const outcome = convert(item)
-    const result = outcome.ok ? outcome.value : outcome.error.message
-    size += typeof result === 'string' ? result.length : result.bytes.length
+    const result: string | Payload | DecodedPayload = outcome.ok ? outcome.value : outcome.error.message
+    size += typeof result === 'string' ? result.length : ('text' in result ? result.text : result.bytes).length
     return outcome
   })
 }

@@ -46,4 +46,8 @@ export interface Finding {
 export interface Codec {
   decode(payload: Payload, options: DecodeOptions): string
   encode(text: string, options: EncodeOptions): Payload
+  /** Gives the bytes of `encode` for a text of `decode`, where that can be done with less work. */
+  reencode?(text: string): Payload
+  /** The name that `encode` needs for the message of a payload, unless that is the default. */
+  messageOf?(payload: Payload): string | undefined
 }

@@ -87,11 +87,27 @@ export interface Payload {
 export interface DecodeOptions {
   /** Avro's own JSON wraps the value of a union, as in `{"string":"a"}`. That is the default; `plain` gives `"a"`. */
   readonly unions?: 'wrapped' | 'plain'
+  /**
+   * Departs from the standard JSON forms so that the text means only this value: Avro's decimals are numbers, a plain union
+   * names its branch if the value alone does not, and Protobuf shows unknown fields. An Avro string must be UTF-8.
+   */
+  readonly exact?: boolean
+}
+
+/** A decoded payload with what is needed to write it again. */
+export interface DecodedPayload {
+  readonly text: string
+  /** Protobuf only: the full name of the message, unless it is the first. */
+  readonly message: string | undefined
+  /** Whether the text encodes to the same bytes. Writers may differ in the order of a map, for example. */
+  readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the name of the message. The default is the first. */
   readonly message?: string | undefined
+  /** The interface is defined to use Avro's JSON encoding, so a string of one or two digits is the bytes of a decimal. */
+  readonly isStandardJson?: boolean | undefined
 }
 
 /** Work on schemas of clients, away from the event loop. */
@@ -102,6 +118,8 @@ export interface SchemaService {
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
   /** Gives a JSON text for each payload. */
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
+  /** Decodes with plain unions and `exact`, and checks the way back. */
+  decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
   /** Gives a payload for each JSON text. Avro's unions may be wrapped or plain. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>
   close(): Promise<void>

@@ -4,7 +4,7 @@ import { partitionText } from '@gregor/cli/client/partitions'
 import { firstRecord, recordsAt } from '@gregor/cli/commands/groups/records-at'
 import { type HttpRequest, rights } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
-import { registryOf } from '@gregor/registry'
+import { readRulesOf, registryOf } from '@gregor/registry'
 import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
 import type { NextRecord } from './answers.ts'
 
@@ -52,8 +52,8 @@ async function decoded(
   const tag = bytes && readSchemaTag(bytes, header)
   const schema = tag && (await registryOf(node).schemaInTopic(caller, tag, record.topic))
   const payload = schema && readPayload(schema.source.type, bytes, header)
-  if (!payload) return undefined
-  const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain' })
+  if (!payload || readRulesOf(schema).transformPayload) return undefined
+  const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain', exact: true })
   return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 

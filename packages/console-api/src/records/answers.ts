@@ -46,6 +46,8 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** Which message of a Protobuf schema; by default the first. */
   readonly message?: string | undefined
+  /** The payload that `text` was read from, in base64. It is written as long as it means the same as `text`. */
+  readonly original?: string | undefined
 }
 
 export interface RecordDraft {

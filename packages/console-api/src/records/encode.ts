@@ -1,9 +1,10 @@
 import { err, ok, type Result } from '@gregor/base'
-import { parseJson } from '@gregor/schemas'
+import { isUnicode, parseJson } from '@gregor/schemas'
 import type { DraftEncoding } from './answers.ts'
 
 /** The bytes of what was typed, or what is wrong with it. `Buffer.from` alone would drop what it cannot read. */
 export function encodeText(text: string, encoding: Exclude<DraftEncoding, 'schema'>): Result<Buffer, string> {
+  if (!isUnicode(text)) return err('has half of a surrogate pair, which UTF-8 cannot hold.')
   if (encoding === 'text') return ok(Buffer.from(text))
   if (encoding === 'json') {
     const parsed = parseJson(text)

@@ -1,7 +1,7 @@
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
-import { framePayload } from '@gregor/schemas'
+import { framePayload, type Payload, type SchemaSource } from '@gregor/schemas'
 import { Fields } from '../fields.ts'
 import { configOf, topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './answers.ts'
@@ -67,11 +67,24 @@ async function encodeBySchema(request: HttpRequest, draft: Fields, name: string)
   if (ruleProblem !== undefined) throw new HttpError(422, `${name} cannot be written with schema ${id}: ${ruleProblem}`)
   const options = { message: draft.anyText('message') || undefined }
   const payload = (await registryOf(request.node).formats.encode(source, [draft.anyText('text')], options))[0]!
-  if (payload.ok) return framePayload(id, payload.value)
+  if (payload.ok)
+    return framePayload(id, (await unchanged(request, draft, { source, payload: payload.value })) ?? payload.value)
   const { kind, message } = payload.error
   throw kind === 'busy'
     ? new HttpError(503, message)
     : new HttpError(422, `${name} does not fit schema ${id}: ${message}`)
+}
+
+/** The original payload of a draft that was not edited. Another writer may have encoded the same value differently. */
+async function unchanged(
+  { node }: HttpRequest,
+  draft: Fields,
+  { source, payload }: { readonly source: SchemaSource; readonly payload: Payload }
+): Promise<Payload | undefined> {
+  if (!draft.has('original')) return undefined
+  const original = { ...payload, bytes: Buffer.from(draft.anyText('original'), 'base64') }
+  const [text] = await registryOf(node).formats.decode(source, [original], { exact: true })
+  return text?.ok === true && text.value === draft.anyText('text') ? original : undefined
 }
 
 async function schemaOf({ node, caller, param }: HttpRequest, draft: Fields, name: string): Promise<ResolvedSchema> {

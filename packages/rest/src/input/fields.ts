@@ -3,7 +3,15 @@ import { parseTime } from '@gregor/cli/commands/time'
 import { parseSpan, spanWords } from '@gregor/cli/format/span'
 import { CommandError } from '@gregor/cli/faults'
 import type { HttpError, HttpRequest } from '@gregor/http'
-import { isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject, parseJson } from '@gregor/schemas'
+import {
+  isJsonArray,
+  isJsonObject,
+  isUnicode,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseJson
+} from '@gregor/schemas'
 import { refusal, RestCode } from '../errors.ts'
 
 const depthMax = 100
@@ -58,6 +66,8 @@ export class Fields {
 
   text(name: string): string | undefined {
     const value = this.json(name)
+    if (typeof value === 'string' && !isUnicode(value))
+      throw this.wrong(name, 'valid Unicode, but it has half of a surrogate pair')
     if (value === undefined || typeof value === 'string') return value
     if (typeof value === 'boolean') return String(value)
     if (value instanceof JsonNumber) return value.text

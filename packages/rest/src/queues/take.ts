@@ -79,7 +79,7 @@ async function linesOf(
   { key }: Membership,
   { deliveries, format }: { readonly deliveries: readonly Delivery[]; readonly format: ReadOptions['format'] }
 ): Promise<string> {
-  const records = await recordsAsJson(new Decoder(request, { unions: 'plain' }), deliveries, format)
+  const records = await recordsAsJson(new Decoder(request), deliveries, format)
   const lines = deliveries.map(({ lock, lockMs, deliveryCount, topic }, index) => {
     const receipt = receiptText({ broker: request.node.nodeId, member: key, lock })
     return `${JSON.stringify({ receipt, lockMs, deliveryCount, topic }).slice(0, -1)},${records[index]!.slice(1)}\n`

@@ -1,92 +1,152 @@
 import { err, groupBy, ok, type Result } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
-import { registryOf } from '@gregor/registry'
+import { type ReadRules, readRulesOf, registryOf } from '@gregor/registry'
 import {
-  type DecodeOptions,
+  type DecodedPayload,
+  framePayload,
+  type Outcome,
   type Payload,
   readPayload,
   readSchemaTag,
-  schemaHeaders,
   type SchemaSource,
   type SchemaTag
 } from '@gregor/schemas'
 import { refusal, RestCode } from '../errors.ts'
 import { oneLine } from '../reading/json-text.ts'
-import type { ReadRecord } from '../reading/record-reader.ts'
+import type { OutgoingRecord } from '../writing/topic-writer.ts'
 import { Recent } from '../recent.ts'
+import { schemaHeaderOf } from './schema-header.ts'
 
 const schemasMax = 100
 
 /** One line of JSON, or why there is none. */
 export type Decoded = Result<string, string>
 
-interface Framed {
+/** What a reader must know beside the JSON, and what a writer needs to get the same bytes from it. */
+interface SchemaNote {
+  readonly id: number
+  /** Protobuf: the message, unless it is the first. */
+  readonly message: string | undefined
+  /** The stored bytes, if the JSON encodes to other ones. */
+  readonly base64: string | undefined
+  /** Rules that a deserializer would have run. The JSON may hold ciphertext. */
+  readonly skippedRules: readonly string[] | undefined
+}
+
+export interface NotedJson {
+  readonly text: string
+  readonly schema: SchemaNote
+}
+
+type Field = 'key' | 'value'
+type Encoded = Pick<OutgoingRecord, Field | 'headers'> & { readonly topic: string }
+
+interface KnownSchema {
+  readonly id: number
   readonly source: SchemaSource
+  readonly rules: ReadRules
+}
+
+interface Framed {
+  readonly index: number
+  readonly schema: KnownSchema
   readonly payload: Payload
 }
 
 /** Turns keys and values that name a schema into JSON. It throws while the registry is away: data must not change its form. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
-  readonly #options: DecodeOptions
-  readonly #schemas = new Recent<Result<SchemaSource, string>>(schemasMax)
+  readonly #schemas = new Recent<Result<KnownSchema, string>>(schemasMax)
 
-  constructor(context: Pick<HttpRequest, 'caller' | 'node'>, options: DecodeOptions = {}) {
+  constructor(context: Pick<HttpRequest, 'caller' | 'node'>) {
     this.#context = context
-    this.#options = options
   }
 
-  async decode(records: readonly ReadRecord[], field: 'key' | 'value'): Promise<Decoded[]> {
-    const results = records.map(({ [field]: data }): Decoded =>
-      data === null ? ok('null') : err('it names no schema')
+  /** The standard JSON form of each schema type. */
+  async decode(records: readonly Encoded[], field: Field, unions: 'wrapped' | 'plain'): Promise<Decoded[]> {
+    const results = await this.#each(records, field, (source, payloads) =>
+      registryOf(this.#context.node).formats.decode(source, payloads, { unions })
     )
-    const framed: (Framed & { readonly index: number })[] = []
-    for (const [index, { topic, headers, [field]: data }] of records.entries()) {
-      const header = headers.findLast(({ key }) => key === schemaHeaders[field])?.value
+    return results.map((result, index) => {
+      if (result.ok) return ok(oneLine(result.value.decoded))
+      return records[index]![field] === null ? ok('null') : result
+    })
+  }
+
+  /** JSON from which the same bytes can be written again. Undefined where no schema decodes the data. */
+  async decodeExactly(records: readonly Encoded[], field: Field): Promise<(NotedJson | undefined)[]> {
+    const results = await this.#each(records, field, (source, payloads) =>
+      registryOf(this.#context.node).formats.decodeAndCheck(source, payloads)
+    )
+    return results.map((result, index) => (result.ok ? noted(records[index]!, field, result.value) : undefined))
+  }
+
+  async #each<Value>(
+    records: readonly Encoded[],
+    field: Field,
+    decode: (source: SchemaSource, payloads: readonly Payload[]) => Promise<Outcome<Value>[]>
+  ): Promise<Result<Framed & { readonly decoded: Value }, string>[]> {
+    const results = records.map((): Result<Framed & { decoded: Value }, string> => err('it names no schema'))
+    const framed: Framed[] = []
+    for (const [index, record] of records.entries()) {
+      const [data, header] = [record[field], schemaHeaderOf(record, field)]
       const tag = data === null ? undefined : readSchemaTag(data, header)
       // A number of eight bytes often looks like the id 0, which no schema has.
       if (tag === undefined || ('id' in tag && tag.id <= 0)) continue
-      const source = await this.#sourceOf(tag, `${topic}-${field}`)
-      const payload = source.ok ? readPayload(source.value.type, data!, header) : undefined
-      if (!source.ok) results[index] = source
+      const schema = await this.#schemaOf(tag, `${record.topic}-${field}`)
+      const payload = schema.ok ? readPayload(schema.value.source.type, data!, header) : undefined
+      if (!schema.ok) results[index] = schema
       else if (payload === undefined) results[index] = err('it names no message of its schema')
-      else framed.push({ index, source: source.value, payload })
+      else framed.push({ index, schema: schema.value, payload })
     }
-    for (const [source, own] of groupBy(framed, ({ source }) => source)) {
-      const decoded = await this.#decodeWith(
+    for (const [{ source }, own] of groupBy(framed, ({ schema }) => schema)) {
+      const outcomes = await decode(
         source,
         own.map(({ payload }) => payload)
       )
-      for (const [at, { index }] of own.entries()) results[index] = decoded[at]!
+      for (const [at, one] of own.entries()) {
+        const outcome = outcomes[at]!
+        if (!outcome.ok && outcome.error.kind === 'busy') throw refusal(RestCode.unavailable, outcome.error.message)
+        results[one.index] = outcome.ok ? ok({ ...one, decoded: outcome.value }) : err(outcome.error.message)
+      }
     }
     return results
   }
 
-  async #decodeWith(source: SchemaSource, payloads: readonly Payload[]): Promise<Decoded[]> {
-    const outcomes = await registryOf(this.#context.node).formats.decode(source, payloads, this.#options)
-    return outcomes.map((outcome) => {
-      if (outcome.ok) return ok(oneLine(outcome.value))
-      if (outcome.error.kind === 'busy') throw refusal(RestCode.unavailable, outcome.error.message)
-      return err(outcome.error.message)
-    })
-  }
-
-  async #sourceOf(tag: SchemaTag, subject: string): Promise<Result<SchemaSource, string>> {
+  async #schemaOf(tag: SchemaTag, subject: string): Promise<Result<KnownSchema, string>> {
     const key = `${subject} ${nameOf(tag)}`
-    const source = this.#schemas.get(key) ?? (await this.#lookUp(tag, subject))
-    this.#schemas.set(key, source)
-    return source
+    const schema = this.#schemas.get(key) ?? (await this.#lookUp(tag, subject))
+    this.#schemas.set(key, schema)
+    return schema
   }
 
-  async #lookUp(tag: SchemaTag, subject: string): Promise<Result<SchemaSource, string>> {
+  async #lookUp(tag: SchemaTag, subject: string): Promise<Result<KnownSchema, string>> {
     const { caller, node } = this.#context
     try {
       const schema = await registryOf(node).schemaOf(caller, tag, subject)
-      return schema === undefined ? err(`schema ${nameOf(tag)} is not in the registry`) : ok(schema.source)
+      if (schema === undefined) return err(`schema ${nameOf(tag)} is not in the registry`)
+      const rules = readRulesOf(schema)
+      if (rules.transformPayload) return err(`a rule of schema ${schema.id} has encrypted or transformed it`)
+      return ok({ id: schema.id, source: schema.source, rules })
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       if (error.status >= 500) throw refusal(RestCode.unavailable, error.message)
       return err(error.message)
+    }
+  }
+}
+
+function noted(record: Encoded, field: Field, framed: Framed & { readonly decoded: DecodedPayload }): NotedJson {
+  const { schema, payload, decoded } = framed
+  const data = record[field]!
+  const hasUsualPrefix = schemaHeaderOf(record, field) !== undefined || framePayload(schema.id, payload).equals(data)
+  return {
+    text: oneLine(decoded.text),
+    schema: {
+      id: schema.id,
+      message: decoded.message,
+      base64: decoded.isReversible && hasUsualPrefix ? undefined : Buffer.from(data).toString('base64'),
+      skippedRules: schema.rules.names.length > 0 ? schema.rules.names : undefined
     }
   }
 }

@@ -1,17 +1,25 @@
 import { HttpError, type HttpNode, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
-import { framePayload } from '@gregor/schemas'
+import { type EncodeOptions, framePayload, type Payload, readPayload, readSchemaTag } from '@gregor/schemas'
 import { faultCodes, refusal, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
 /** Says where in the request a text stands. */
 type NameOf = (index: number) => string
 
+/** A key or value as JSON. */
+interface Unencoded {
+  readonly text: string | null
+  /** The record header that names the schema in place of a prefix, if the record has one. */
+  readonly header?: Uint8Array | undefined
+}
+
 /** Turns JSON into keys or values as the serializers of Kafka clients write them. Null stays null. */
 export class Encoder {
   readonly schema: ResolvedSchema
+  /** Why nothing may be encoded with this schema, if it has rules for writers. */
+  readonly ruleProblem: string | undefined
   readonly #node: HttpNode
-  readonly #ruleProblem: string | undefined
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
@@ -21,33 +29,50 @@ export class Encoder {
   private constructor(node: HttpNode, schema: ResolvedSchema, subjects: readonly string[]) {
     this.#node = node
     this.schema = schema
-    this.#ruleProblem = registryOf(node).whyNotWritable(schema, subjects)
+    this.ruleProblem = registryOf(node).whyNotWritable(schema, subjects)
   }
 
-  async encode(texts: readonly (string | null)[], nameOf: NameOf): Promise<(Buffer | null | HttpError)[]> {
-    const { id, source } = this.schema
+  async encode(
+    items: readonly Unencoded[],
+    nameOf: NameOf,
+    options: EncodeOptions = {}
+  ): Promise<(Buffer | null | HttpError)[]> {
+    const { ruleProblem, schema } = this
     const refused = (code: RestCode, index: number, reason: string) =>
-      refusal(code, `${nameOf(index)} cannot be written with schema ${id}: ${reason}`)
-    const ruleProblem = this.#ruleProblem
+      refusal(code, `${nameOf(index)} cannot be written with schema ${schema.id}: ${reason}`)
     if (ruleProblem !== undefined)
-      return texts.map((text, index) => (text === null ? null : refused(RestCode.invalidSchema, index, ruleProblem)))
-    const outcomes = await registryOf(this.#node).formats.encode(
-      source,
-      texts.filter((text) => text !== null)
-    )
+      return items.map(({ text }, index) =>
+        text === null ? null : refused(RestCode.invalidSchema, index, ruleProblem)
+      )
+    const texts = items.flatMap(({ text }) => text ?? [])
+    const outcomes = await registryOf(this.#node).formats.encode(schema.source, texts, options)
     let next = 0
-    return texts.map((text, index) => {
+    return items.map(({ text, header }, index) => {
       if (text === null) return null
       const outcome = outcomes[next++]!
-      if (outcome.ok) return framePayload(id, outcome.value)
-      return refused(faultCodes[outcome.error.kind], index, outcome.error.message)
+      if (!outcome.ok) return refused(faultCodes[outcome.error.kind], index, outcome.error.message)
+      if (header === undefined) return framePayload(schema.id, outcome.value)
+      // Readers look at the header first, and would take a prefix for data.
+      if (this.#isNamedBy(header, outcome.value)) return Buffer.from(outcome.value.bytes)
+      return refused(
+        RestCode.misfit,
+        index,
+        'A header of the record names another schema or message. Remove that header.'
+      )
     })
   }
 
-  async encodeOrFail(texts: readonly (string | null)[], nameOf: NameOf): Promise<(Buffer | null)[]> {
-    return (await this.encode(texts, nameOf)).map((result) => {
+  async encodeOrFail(items: readonly Unencoded[], nameOf: NameOf, options?: EncodeOptions): Promise<(Buffer | null)[]> {
+    return (await this.encode(items, nameOf, options)).map((result) => {
       if (result instanceof HttpError) throw result
       return result
     })
+  }
+
+  #isNamedBy(header: Uint8Array, { bytes, indexes }: Payload): boolean {
+    const { id, guid, source } = this.schema
+    const tag = readSchemaTag(bytes, header)
+    if (tag === undefined || ('id' in tag ? tag.id !== id : tag.guid !== guid)) return false
+    return readPayload(source.type, bytes, header)?.indexes?.join() === indexes?.join()
   }
 }

@@ -4,14 +4,26 @@ import type { Decoder } from '../schemas/decoder.ts'
 import type { ReadOptions } from './read-options.ts'
 
 const containerStart = /^\s*[{[]/
+const base64Start = /^\s*\{\s*"base64"\s*:/
 
 /** Only objects and arrays count as JSON: the key 42 is text, like the key 42a. */
 function asJsonOrText(bytes: Buffer): string {
   return (containerStart.test(bytes.toString('latin1', 0, 16)) ? asJsonLine(bytes) : undefined) ?? asText(bytes)
 }
 
+/** Stored JSON of the form `{"base64":…}` is shown as text, because that object stands for binary data. */
+function asUnambiguous(bytes: Buffer): string {
+  const shown = asJsonOrText(bytes)
+  return base64Start.test(shown) && Object.keys(JSON.parse(shown) as object).length === 1 ? asText(bytes) : shown
+}
+
 const orNull = (show: (bytes: Buffer) => string) => (bytes: Buffer | null) => (bytes === null ? 'null' : show(bytes))
-const formats = { auto: orNull(asJsonOrText), text: orNull(asText), base64: orNull(asBase64) }
+const formats = {
+  auto: orNull(asUnambiguous),
+  plain: orNull(asJsonOrText),
+  text: orNull(asText),
+  base64: orNull(asBase64)
+}
 
 /** One line of JSON for each record. */
 export async function recordsAsJson(
@@ -19,17 +31,20 @@ export async function recordsAsJson(
   records: readonly ReadRecord[],
   format: ReadOptions['format']
 ): Promise<string[]> {
-  const shown = async (field: 'key' | 'value'): Promise<string[]> => {
-    const decoded = format === 'auto' ? await decoder.decode(records, field) : []
-    return records.map((record, index) =>
-      decoded[index]?.ok === true ? decoded[index].value : formats[format](record[field])
-    )
+  const members = async (field: 'key' | 'value'): Promise<string[]> => {
+    const exact = format === 'auto' ? await decoder.decodeExactly(records, field) : []
+    const plain = format === 'plain' ? await decoder.decode(records, field, 'plain') : []
+    return records.map((record, index) => {
+      const noted = exact[index]
+      if (noted !== undefined) return `"${field}":${noted.text},"${field}Schema":${JSON.stringify(noted.schema)}`
+      return `"${field}":${plain[index]?.ok === true ? plain[index].value : formats[format](record[field])}`
+    })
   }
-  const keys = await shown('key')
-  const values = await shown('value')
+  const keys = await members('key')
+  const values = await members('value')
   const showHeader = format === 'base64' ? formats.base64 : formats.text
   return records.map(({ partition, offset, timestamp, headers }, index) => {
     const pairs = headers.map(({ key, value }) => `{"key":${JSON.stringify(key)},"value":${showHeader(value)}}`)
-    return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},"key":${keys[index]},"value":${values[index]},"headers":[${pairs.join(',')}]}`
+    return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},${keys[index]},${values[index]},"headers":[${pairs.join(',')}]}`
   })
 }

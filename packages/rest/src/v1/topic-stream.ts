@@ -69,7 +69,7 @@ export class TopicStream {
     const { group, topic, readCommitted } = plan
     this.#request = request
     this.#plan = plan
-    this.#decoder = new Decoder(request, { unions: 'plain' })
+    this.#decoder = new Decoder(request)
     this.#recordsLeft = plan.limit
     this.#topicAtMs = node.clock.monotonicMs()
     this.#session = caller.openSession()

@@ -8,8 +8,8 @@ import { isJsonObject, printJson } from '@gregor/schemas'
 import { atOnce } from '../at-once.ts'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
-import type { Encoder } from '../schemas/encoder.ts'
 import type { OutgoingRecord, TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
+import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
 /** A small file is checked completely before its first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
@@ -20,17 +20,11 @@ const countUpload = atOnce(32, 'long uploads of lines')
 
 interface LineWriting {
   readonly writer: TopicWriter
-  readonly encoder: Encoder | undefined
+  readonly encoder: LineEncoder
   /** For each record that does not have its own. */
   readonly common: Omit<OutgoingRecord, 'value'>
   /** Whether a line is a value, or a record in the form in which it is read. */
   readonly lines: 'values' | 'records'
-}
-
-interface LineRecord extends OutgoingRecord {
-  readonly value: Buffer | null
-  /** Counted from 1. */
-  readonly line: number
 }
 
 interface Block {
@@ -81,7 +75,7 @@ async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGener
       const some = lines.slice(at, at + blockLines)
       const records = some.flatMap((text) => recordOf(text, ++line, writing) ?? [])
       const bytes = some.reduce((sum, { length }) => sum + length + commonBytes, 0)
-      if (records.length > 0) yield { records: await encoded(records, writing), bytes }
+      if (records.length > 0) yield { records: await writing.encoder.encode(records), bytes }
       await nextTurn(request.node)
     }
   }
@@ -101,20 +95,34 @@ async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<
 function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWriting): LineRecord | undefined {
   if (text.every((byte) => byte === 0x20)) return undefined
   const document = parsed(text, `Line ${line}`)
-  if (lines === 'values') return { ...common, value: text, line }
+  if (lines === 'values')
+    return { ...common, value: text, line, pending: encoder.encodesAllValues ? { value: { json: document } } : {} }
   const fields = new Fields(document, RestCode.malformed, `line ${line}`)
-  fields.only(['key', 'value', 'headers', 'partition', 'timestamp', 'topic', 'offset', 'id'])
+  fields.only([
+    'key',
+    'value',
+    'headers',
+    'partition',
+    'timestamp',
+    'topic',
+    'offset',
+    'id',
+    'keySchema',
+    'valueSchema'
+  ])
+  const pending = { key: encoder.pendingIn(fields, 'key'), value: encoder.pendingIn(fields, 'value') }
   const headers = (fields.objects('headers') ?? []).map((header) => ({
     key: header.text('key') ?? header.missing('key'),
     value: bytesIn(header, 'value')
   }))
   return {
-    key: bytesIn(fields, 'key') ?? common.key,
-    value: (encoder === undefined ? bytesIn : jsonIn)(fields, 'value'),
+    key: pending.key ? null : (bytesIn(fields, 'key') ?? common.key),
+    value: pending.value ? null : bytesIn(fields, 'value'),
     headers: [...(common.headers ?? []), ...headers],
     partition: fields.integer('partition') ?? common.partition,
     timestamp: fields.long('timestamp') ?? common.timestamp,
-    line
+    line,
+    pending
   }
 }
 
@@ -123,20 +131,7 @@ function bytesIn(fields: Fields, name: string): Buffer | null {
   const value = fields.json(name)
   if (value === undefined) return null
   const bytes = isJsonObject(value) && value.size === 1 ? fields.object(name)?.base64('base64') : undefined
-  return bytes ?? Buffer.from(typeof value === 'string' ? value : printJson(value))
-}
-
-/** For a schema, a string keeps its quotes: without them "42" would be a number. */
-function jsonIn(fields: Fields, name: string): Buffer | null {
-  const value = fields.json(name)
-  return value === undefined ? null : Buffer.from(printJson(value))
-}
-
-async function encoded(records: readonly LineRecord[], { encoder }: LineWriting): Promise<readonly LineRecord[]> {
-  if (encoder === undefined) return records
-  const texts = records.map(({ value }) => value?.toString() ?? null)
-  const values = await encoder.encodeOrFail(texts, (index) => `Line ${records[index]!.line}`)
-  return records.map((record, index) => ({ ...record, value: values[index] ?? null }))
+  return bytes ?? Buffer.from(typeof value === 'string' ? fields.text(name)! : printJson(value))
 }
 
 class Tally {

@@ -1,9 +1,12 @@
+import { isUtf8 } from 'node:buffer'
 import { type Answer, type HttpRequest, json } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { type Fields, parsed, queryOf } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
+import { schemaHeaderOf } from '../schemas/schema-header.ts'
 import { partitionOf } from '../topics.ts'
 import { type OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
+import { LineEncoder } from './line-encoder.ts'
 import { scheduleHeaders, scheduleParameters } from './schedule.ts'
 import { writeLines } from './write-lines.ts'
 
@@ -21,14 +24,14 @@ export async function writeTopic(request: HttpRequest): Promise<Answer> {
   if (hasLines)
     return writeLines(request, {
       writer,
-      encoder,
+      encoder: new LineEncoder(request, encoder),
       common,
       lines: query.choice('lines', ['values', 'records']) ?? 'values'
     })
   const body = await request.body(writer.recordBytesMax)
   const isTombstone = query.flag('tombstone') === true
   if (isTombstone && body.length > 0) throw refusal(RestCode.malformed, 'A tombstone has no value. Send an empty body.')
-  const value = isTombstone ? null : await valueOf(request, body, encoder)
+  const value = isTombstone ? null : await valueOf(request, body, { encoder, header: schemaHeaderOf(common, 'value') })
   const result = (await writer.write([{ ...common, value }]))[0]!
   if ('error' in result) throw result.error
   return json({ partition: result.partition, offset: result.offset })
@@ -37,11 +40,12 @@ export async function writeTopic(request: HttpRequest): Promise<Answer> {
 async function valueOf(
   { contentType }: HttpRequest,
   body: Buffer,
-  encoder: Encoder | undefined
+  { encoder, header }: { readonly encoder: Encoder | undefined; readonly header: Uint8Array | undefined }
 ): Promise<Buffer | null> {
   if (contentType === 'application/json') parsed(body)
   if (encoder === undefined) return body
-  const [value = null] = await encoder.encodeOrFail([body.toString()], () => 'The body')
+  if (!isUtf8(body)) throw refusal(RestCode.malformed, 'The body is not JSON: it is not UTF-8.')
+  const [value = null] = await encoder.encodeOrFail([{ text: body.toString(), header }], () => 'The body')
   return value
 }
 

@@ -71,7 +71,11 @@ async function columnOf(
     id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }
   )
   return {
-    data: await encoder.encodeOrFail(texts, (index) => `"records[${index}].${field}"`),
+    data: await encoder.encodeOrFail(
+      texts.map((text) => ({ text })),
+      (index) => `"records[${index}].${field}"`,
+      { isStandardJson: true }
+    ),
     schemaId: encoder.schema.id
   }
 }

@@ -2,6 +2,7 @@ import { groupBy } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { restErrorOf } from '../errors.ts'
 import { Encoder } from '../schemas/encoder.ts'
+import { schemaHeaderOf } from '../schemas/schema-header.ts'
 import type { TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
 import type { RecordRequest } from './record-request.ts'
 
@@ -62,8 +63,9 @@ async function encode(request: HttpRequest, jobs: readonly Job[], field: 'key' |
     try {
       const encoder = await Encoder.find(request, alike[0]!.choice)
       const results = await encoder.encode(
-        alike.map(({ text }) => text),
-        () => `"${field}.data"`
+        alike.map(({ job, text }) => ({ text, header: schemaHeaderOf(job.record!, field) })),
+        () => `"${field}.data"`,
+        { isStandardJson: true }
       )
       for (const [index, bytes] of results.entries())
         if (bytes instanceof HttpError) alike[index]!.job.outcome = bytes

@@ -1,14 +1,19 @@
+import { isUtf8 } from 'node:buffer'
+import { printFloat } from '../floats.ts'
+import { parseJson } from '../json/parse.ts'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
+import { shortName } from '../names.ts'
 import { Budget, misfit } from '../refusal.ts'
-import { shortestFloat } from '../shortest-float.ts'
 import type { DecodeOptions } from '../types.ts'
 import { ByteReader } from './binary.ts'
-import { type AvroType, DEPTH_MAX, nameOf } from './model.ts'
+import { decimalOf, printDecimal } from './decimal.ts'
+import { plainBranchOf } from './encode.ts'
+import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
 
 /** Goes from bytes straight to Avro's JSON encoding, so longs keep their digits and maps their order. */
-export function decodeAvro(type: AvroType, bytes: Uint8Array, { unions }: DecodeOptions): string {
+export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
-  const text = new Decoder(input, unions !== 'plain').value(type, 0)
+  const text = new Decoder(input, options).value(type, 0)
   if (input.left > 0) misfit('The data goes on after its schema ends.')
   return text
 }
@@ -16,11 +21,15 @@ export function decodeAvro(type: AvroType, bytes: Uint8Array, { unions }: Decode
 class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
+  readonly #isExact: boolean
+  /** Nested unions check the same text again at each level. When this runs out, unions are wrapped unchecked. */
+  #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 
-  constructor(input: ByteReader, wrapsUnions: boolean) {
+  constructor(input: ByteReader, { unions, exact = false }: DecodeOptions) {
     this.#input = input
-    this.#wrapsUnions = wrapsUnions
+    this.#wrapsUnions = unions !== 'plain'
+    this.#isExact = exact
   }
 
   value(type: AvroType, depth: number): string {
@@ -38,31 +47,54 @@ class Decoder {
       case 'long':
         return String(input.long())
       case 'float':
-        return printNumber(shortestFloat(input.bytes(4).readFloatLE()))
+        return printFloat('float', input.bytes(4).readFloatLE())
       case 'double':
-        return printNumber(input.bytes(8).readDoubleLE())
+        return printFloat('double', input.bytes(8).readDoubleLE())
       case 'string':
-        return this.#quote(input.bytes().toString())
+        return this.#quote(this.#string())
       case 'bytes':
-        return this.#quote(input.bytes().toString('latin1'))
+        return this.#binary(type, input.bytes())
       case 'fixed':
-        return this.#quote(input.bytes(type.size).toString('latin1'))
+        return this.#binary(type, input.bytes(type.size))
       case 'enum':
         return this.#quote(choose(type.symbols, input.count(), type))
       case 'array':
         return `[${this.#blocks(() => this.value(type.element, depth + 1))}]`
       case 'map':
-        return `{${this.#blocks(() => this.#member(input.bytes().toString(), type.element, depth))}}`
+        return `{${this.#blocks(() => this.#member(this.#string(), type.element, depth))}}`
       case 'record':
         return `{${type.fields.map((field) => this.#member(field.name, field.type, depth)).join()}}`
       case 'union':
-        return this.#branch(choose(type.branches, input.count(), type), depth)
+        return this.#union(type, depth)
     }
   }
 
-  #branch(type: AvroType, depth: number): string {
-    if (!this.#wrapsUnions || type.kind === 'null') return this.value(type, depth)
-    return `{${this.#member(nameOf(type), type, depth)}}`
+  #string(): string {
+    const bytes = this.#input.bytes()
+    return this.#isExact && !isUtf8(bytes) ? misfit('The data has a string that is not UTF-8.') : bytes.toString()
+  }
+
+  #binary(type: AvroType, bytes: Buffer): string {
+    const decimal = this.#isExact ? decimalOf(type) : undefined
+    const text = decimal && printDecimal(decimal, bytes)
+    this.#characters.spend(text?.length ?? 0)
+    return text ?? this.#quote(bytes.toString('latin1'))
+  }
+
+  #union(union: UnionType, depth: number): string {
+    const branch = choose(union.branches, this.#input.count(), union)
+    if (branch.kind === 'null') return 'null'
+    if (this.#wrapsUnions) return `{${this.#member(nameOf(branch), branch, depth)}}`
+    const text = this.value(branch, depth)
+    return this.#isExact && this.#needsName(union, branch, text) ? `{${this.#quote(nameOf(branch))}:${text}}` : text
+  }
+
+  /** Whether the plain text would be written to another branch, or be refused as ambiguous. */
+  #needsName(union: UnionType, branch: AvroType, text: string): boolean {
+    if (!mayBeMistaken(union, branch, text)) return false
+    this.#checkedLengthLeft -= text.length
+    const json = this.#checkedLengthLeft >= 0 ? parseJson(text) : undefined
+    return json?.ok !== true || plainBranchOf(union, json.value) !== branch
   }
 
   #member(key: string, type: AvroType, depth: number): string {
@@ -88,11 +120,17 @@ class Decoder {
   }
 }
 
+const isObject = ({ kind }: AvroType): boolean => kind === 'record' || kind === 'map'
+
+/** Spares the full check for most unions, such as those of null and one other type. */
+function mayBeMistaken({ branches }: UnionType, branch: AvroType, text: string): boolean {
+  if (branch.kind === 'array') return false
+  const others = branches.filter((other) => other !== branch && other.kind !== 'null' && other.kind !== 'array')
+  if (others.some((other) => isObject(other) === isObject(branch))) return true
+  // An object whose only key is the name of a branch looks like a wrapper.
+  const names = isObject(branch) ? branches.map(nameOf) : []
+  return names.some((name) => [name, shortName(name)].some((key) => text.startsWith(`{${JSON.stringify(key)}:`)))
+}
+
 const choose = <Choice>(choices: readonly Choice[], index: number, type: AvroType): Choice =>
   choices[index] ?? misfit(`The data has the index ${index} where its ${nameOf(type)} has ${choices.length} choices.`)
-
-/** JSON lacks NaN and the infinities, so they are strings. */
-function printNumber(value: number): string {
-  if (Object.is(value, -0)) return '-0'
-  return Number.isFinite(value) ? String(value) : `"${value}"`
-}

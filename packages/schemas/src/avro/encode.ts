@@ -1,10 +1,21 @@
+import { exactFloat, whyNotExact } from '../floats.ts'
 import { excerpt } from '../json/print.ts'
-import { integerOf, isJsonArray, isJsonObject, type Json, JsonNumber, type JsonObject } from '../json/value.ts'
+import {
+  integerOf,
+  isJsonArray,
+  isJsonObject,
+  isUnicode,
+  type Json,
+  JsonNumber,
+  type JsonObject
+} from '../json/value.ts'
 import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
-import { shortName } from '../names.ts'
-import { Budget, misfit } from '../refusal.ts'
+import { attempt, Budget, misfit } from '../refusal.ts'
+import type { EncodeOptions } from '../types.ts'
 import { ByteWriter } from './binary.ts'
+import { branchOrder, isRival, namedBranch } from './branches.ts'
+import { decimalBytes, decimalOf } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
@@ -14,14 +25,26 @@ const TOO_MANY_STEPS = 'The data is too large with its defaults, or fits too man
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
+  /** The value has the right JSON type, so this reason helps more than a list of the expected types. */
+  readonly isSpecific?: true
 }
 
-/** Takes Avro's JSON encoding, and also unions without their wrapper and records without the fields that have defaults. */
-export function encodeAvro(type: AvroType, json: Json): Uint8Array {
-  const encoder = new Encoder()
+/**
+ * Takes Avro's JSON encoding, and also unions without their wrapper, decimals as numbers, and records without the fields that
+ * have defaults. Refuses a value that it would have to change.
+ */
+export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): Uint8Array {
+  const encoder = new Encoder(options)
   const mismatch = encoder.value(type, json, 0)
   if (mismatch === undefined) return encoder.output.finish()
   return misfit(`The value ${mismatch.path.length > 0 ? `at /${mismatch.path.join('/')} ` : ''}${mismatch.reason()}.`)
+}
+
+/** The branch that a value is written to, unless it is refused or looks like a wrapper. */
+export function plainBranchOf(type: UnionType, json: Json): AvroType | undefined {
+  if (namedBranch(type, json) !== undefined) return undefined
+  const branch = attempt(() => new Encoder().union(type, json, 0))
+  return branch.ok && 'kind' in branch.value ? branch.value : undefined
 }
 
 export function fitsAsDefault(type: AvroType, json: Json): boolean {
@@ -34,15 +57,23 @@ class Encoder {
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
   /** A default has no wrappers, and may have keys that its record lacks. */
   #inDefault = false
+  readonly #isStandardJson: boolean
+
+  constructor({ isStandardJson = false }: EncodeOptions = {}) {
+    this.#isStandardJson = isStandardJson
+  }
 
   value(type: AvroType, json: Json, depth: number): Mismatch | undefined {
     if (depth > DEPTH_MAX) return { path: [], reason: () => 'is nested too deeply' }
     this.#budget.spend(4 + (typeof json === 'string' ? json.length : 0))
-    if (type.kind === 'union') return this.#union(type, json, depth)
+    if (type.kind === 'union') {
+      const branch = this.union(type, json, depth)
+      return 'kind' in branch ? undefined : branch
+    }
     if (type.kind === 'record' && isJsonObject(json)) return this.#record(type, json, depth + 1)
     if (type.kind === 'array' && isJsonArray(json)) return this.#block(type.element, [...json.entries()], depth + 1)
     if (type.kind === 'map' && isJsonObject(json)) return this.#block(type.element, [...json], depth + 1)
-    return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
+    return this.#simple(type, json)
   }
 
   default(type: AvroType, json: Json, depth: number): Mismatch | undefined {
@@ -58,6 +89,7 @@ class Encoder {
     for (const [key, json] of entries) {
       if (typeof key === 'string') {
         this.#budget.spend(key.length)
+        if (!this.#inDefault && !isUnicode(key)) return below(key, notUnicode)
         this.output.bytes(Buffer.from(key))
       }
       const mismatch = this.value(element, json, depth)
@@ -84,29 +116,58 @@ class Encoder {
     return { path: [unknown], reason: () => `is no field of ${type.name}, which has ${listed([...names]) || 'none'}` }
   }
 
-  #union(type: UnionType, json: Json, depth: number): Mismatch | undefined {
+  /** Writes the first branch that fits, and returns it. */
+  union(type: UnionType, json: Json, depth: number): AvroType | Mismatch {
     const start = this.output.length
-    const plain = type.branches.map((_, index) => ({ index, value: json }))
-    let deepest = wrongType(type, json)
-    for (const { index, value } of this.#inDefault ? plain : [...unwrapped(type, json), ...plain]) {
+    const named = this.#inDefault ? undefined : namedBranch(type, json)
+    const order = this.#inDefault ? [...type.branches.keys()] : branchOrder(type, json)
+    let best = wrongType(type, json)
+    for (const { index, value } of [...(named ? [named] : []), ...order.map((index) => ({ index, value: json }))]) {
+      const branch = type.branches[index]!
       this.output.long(index)
-      const mismatch = this.value(type.branches[index]!, value, depth)
-      if (mismatch === undefined) return undefined
-      if (mismatch.path.length > deepest.path.length) deepest = mismatch
+      const mismatch = this.value(branch, value, depth)
+      if (mismatch === undefined) return (value === json && this.#ambiguity(branch, json, type, depth)) || branch
+      if (weightOf(mismatch) > weightOf(best)) best = mismatch
       this.output.length = start
     }
-    return deepest
+    return best
+  }
+
+  #ambiguity(chosen: AvroType, json: Json, { branches }: UnionType, depth: number): Mismatch | undefined {
+    const end = this.output.length
+    const fits = (other: AvroType) => isRival(chosen, other, json) && this.value(other, json, depth) === undefined
+    const rival = this.#inDefault ? undefined : branches.find(fits)
+    this.output.length = end
+    if (rival === undefined) return undefined
+    const name = nameOf(chosen)
+    return specific(() => `fits both ${name} and ${nameOf(rival)}. Name its type, as in {"${name}":${excerpt(json)}}`)
+  }
+
+  /** Defaults are part of the schema, and are written as Avro's own libraries write them. */
+  #simple(type: AvroType, json: Json): Mismatch | undefined {
+    const { kind } = type
+    const decimal = this.#inDefault ? undefined : decimalOf(type)
+    if (decimal !== undefined && (json instanceof JsonNumber || typeof json === 'string')) {
+      const bytes = decimalBytes(decimal, json, this.#isStandardJson)
+      if (!bytes.ok) return specific(() => bytes.error)
+      this.#budget.spend(bytes.value.length)
+      this.output[kind === 'fixed' ? 'fixed' : 'bytes'](bytes.value)
+      return undefined
+    }
+    if (!this.#inDefault && (kind === 'float' || kind === 'double') && json instanceof JsonNumber) {
+      if (exactFloat(kind, json.text) === undefined) return specific(() => whyNotExact(kind, json.text))
+    }
+    if (!this.#inDefault && kind === 'string' && typeof json === 'string' && !isUnicode(json)) return notUnicode
+    return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
   }
 }
 
-/** The branch that an object such as `{"string":"a"}` names, if any. */
-function unwrapped({ branches }: UnionType, json: Json): { index: number; value: Json }[] {
-  if (!isJsonObject(json) || json.size !== 1) return []
-  const [name, value] = [...json][0]!
-  const names = branches.map(nameOf)
-  const index = names.includes(name) ? names.indexOf(name) : names.map(shortName).indexOf(name)
-  return index < 0 ? [] : [{ index, value }]
-}
+const specific = (reason: () => string): Mismatch => ({ path: [], reason, isSpecific: true })
+
+const notUnicode = specific(() => 'has half of a surrogate pair, which UTF-8 cannot hold. Send the whole character')
+
+/** Of the mismatches of several branches, the deepest is most likely that of the branch that was meant. */
+const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (isSpecific ? 1 : 0)
 
 /** Writes a value that has no parts. Returns whether it fits the type. */
 function writeSimple(output: ByteWriter, type: AvroType, json: Json): boolean {
@@ -132,7 +193,7 @@ function fitsBits(bits: number, json: Json): boolean {
 
 const isLatin1 = (json: Json): json is string => typeof json === 'string' && !/[\u0100-\uffff]/.test(json)
 
-const below = (key: string | number, { path, reason }: Mismatch): Mismatch => ({ path: [key, ...path], reason })
+const below = (key: string | number, mismatch: Mismatch): Mismatch => ({ ...mismatch, path: [key, ...mismatch.path] })
 
 const wrongType = (type: AvroType, json: Json): Mismatch => ({
   path: [],
@@ -142,6 +203,7 @@ const wrongType = (type: AvroType, json: Json): Mismatch => ({
 function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
   if (type.kind === 'enum') return `one of ${listed(type.symbols)}`
+  if (decimalOf(type) !== undefined) return 'a number'
   if (type.kind === 'bytes') return 'a string with one character up to \\u00ff for each byte'
   if (type.kind === 'fixed') return `a string of ${type.size} characters up to \\u00ff`
   return `of type ${nameOf(type)}`

@@ -19,6 +19,6 @@ export const avro: Language<AvroSchema> = {
   canRead: canReadAvro,
   codec: ({ root }) => ({
     decode: ({ bytes }, options) => decodeAvro(root, bytes, options),
-    encode: (text) => ({ bytes: encodeAvro(root, payloadJson(text)) })
+    encode: (text, options) => ({ bytes: encodeAvro(root, payloadJson(text), options) })
   })
 }

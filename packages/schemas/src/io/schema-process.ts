@@ -1,5 +1,6 @@
 import type {
   CompatibilityQuestion,
+  DecodedPayload,
   DecodeOptions,
   EncodeOptions,
   InspectOptions,
@@ -46,6 +47,10 @@ export class SchemaProcess implements SchemaService {
 
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]> {
     return this.#each(payloads, { method: 'decode', args: [source, payloads, options] })
+  }
+
+  decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]> {
+    return this.#each(payloads, { method: 'decodeAndCheck', args: [source, payloads] })
   }
 
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]> {

@@ -26,6 +26,7 @@ export const jsonSchema: Language<JsonSchema> = {
       // What is stored is shown even if it does not fit, as deserializers do by default.
       decode: ({ bytes }) =>
         isUtf8(bytes) ? printJson(payloadJson(Buffer.from(bytes).toString())) : misfit('The data is not UTF-8.'),
+      reencode: (text) => ({ bytes: Buffer.from(text) }),
       encode(text) {
         const json = payloadJson(text)
         validate ??= compileValidator(root)

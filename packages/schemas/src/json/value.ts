@@ -1,3 +1,5 @@
+import { isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
+
 /** A number as it was written. A double would round it above 2^53, and make `1.1` of `1.10`. */
 export class JsonNumber {
   readonly text: string
@@ -22,7 +24,19 @@ export const isJsonArray = (json: Json | undefined): json is readonly Json[] => 
 export function integerOf(json: Json | undefined): bigint | undefined {
   if (!(json instanceof JsonNumber)) return undefined
   if (/^-?\d{1,40}$/.test(json.text)) return BigInt(json.text)
-  return Number.isSafeInteger(json.value) ? BigInt(json.value) : undefined
+  return scaledInteger(parseDecimal(json.text)!, 0, 40)
+}
+
+/** An escape can put half of a surrogate pair into a string, which UTF-8 would replace with U+FFFD. */
+export const isUnicode = (text: string): boolean => !/\p{Surrogate}/u.test(text)
+
+/** Whether two values differ at most in the order of keys and in how their numbers are written. */
+export function isSameJson(a: Json, b: Json | undefined): boolean {
+  if (a instanceof JsonNumber)
+    return b instanceof JsonNumber && isSameDecimal(parseDecimal(a.text)!, parseDecimal(b.text)!)
+  if (isJsonArray(a)) return isJsonArray(b) && a.length === b.length && a.every((item, at) => isSameJson(item, b[at]))
+  if (!isJsonObject(a)) return a === b
+  return isJsonObject(b) && a.size === b.size && [...a].every(([key, item]) => isSameJson(item, b.get(key)))
 }
 
 /** The same value with the keys of all its objects in order. */

@@ -17,6 +17,14 @@ export function membersOf(text: string): ReadonlyMap<string, string> {
   }
 }
 
+/** The items of a JSON array as they are written. Expects an array that is not empty, and no white space around it. */
+export function itemsOf(text: string): string[] {
+  const inner = text.slice(1, -1)
+  const items: string[] = []
+  for (let at = 0; at < inner.length; at += items.at(-1)!.length + 1) items.push(inner.slice(at, endOfValue(inner, at)))
+  return items
+}
+
 /** The position after the closing quote of the string that begins at `start`. */
 function endOfString(text: string, start: number): number {
   let at = start + 1

@@ -1,6 +1,7 @@
+import { isUtf8 } from 'node:buffer'
 import type { NewRecord } from '@gregor/protocol'
 import { CommandError } from '../../faults.ts'
-import { membersOf } from './json-members.ts'
+import { itemsOf, membersOf } from './json-members.ts'
 
 export interface LineForm {
   readonly keySeparator?: string
@@ -74,19 +75,35 @@ export class LineParser {
   }
 
   #jsonRecord(line: Buffer, nowMs: number): LineRecord {
+    if (!isUtf8(line))
+      throw new CommandError(`line ${this.#line} is not UTF-8; convert the input, or write bytes as {"base64": …}`)
     const text = line.toString('utf8')
     const { key, value, headers, partition, timestamp } = parseObject(text, this.#line)
     const wrong = (field: string, expected: string): CommandError =>
       new CommandError(`line ${this.#line}: ${field} must be ${expected}`)
     if (partition !== undefined && !isCount(partition)) throw wrong('partition', 'a whole number from 0')
     if (timestamp !== undefined && !isCount(timestamp)) throw wrong('timestamp', 'milliseconds since 1970')
-    const own = headers === undefined || headers === null ? [] : headerPairs(headers)
+    const own =
+      headers === undefined || headers === null ? [] : headerPairs(headers, () => membersOf(text).get('headers')!)
     if (own === undefined) throw wrong('headers', 'an object, or a list of {"key", "value"}')
-    const asWritten = isText(key) && isText(value) ? undefined : membersOf(text)
+    const checked = (field: string, bytes: Buffer | null | undefined): Buffer | null => {
+      if (bytes === undefined) throw wrong(field, 'valid Unicode, or {"base64": …} with valid base64')
+      return bytes
+    }
     return {
-      key: bytesOf(key, asWritten?.get('key')) ?? this.#key,
-      value: bytesOf(value, asWritten?.get('value')),
-      headers: [...this.#headers, ...own],
+      key:
+        checked(
+          'key',
+          bytesOf(key, () => membersOf(text).get('key')!)
+        ) ?? this.#key,
+      value: checked(
+        'value',
+        bytesOf(value, () => membersOf(text).get('value')!)
+      ),
+      headers: [
+        ...this.#headers,
+        ...own.map((header) => ({ key: header.key, value: checked(`header ${header.key}`, header.value) }))
+      ],
       timestamp: timestamp ?? nowMs,
       partition
     }
@@ -94,7 +111,6 @@ export class LineParser {
 }
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
-const isText = (value: unknown): boolean => value === undefined || value === null || typeof value === 'string'
 
 /** The format of `gregor consume --json`; topic and offset are ignored here. */
 const fields = new Set(['key', 'value', 'headers', 'partition', 'timestamp', 'topic', 'offset'])
@@ -121,23 +137,34 @@ function parseObject(
   return parsed as ReturnType<typeof parseObject>
 }
 
-/** A string as its text, `{"base64": …}` as its bytes (as printed by `gregor consume --json`), anything else as it is written. */
-function bytesOf(value: unknown, asWritten: string | undefined): Buffer | null {
+/**
+ * A string as its text, `{"base64": …}` as its bytes (as printed by `gregor consume --json`), anything else as it is written.
+ * Undefined where `Buffer.from` would replace or drop characters.
+ */
+function bytesOf(value: unknown, asWritten: () => string): Buffer | null | undefined {
   if (value === undefined || value === null) return null
-  if (typeof value === 'string') return Buffer.from(value)
+  if (typeof value === 'string') return /\p{Surrogate}/u.test(value) ? undefined : Buffer.from(value)
   const { base64 } = value as { readonly base64?: unknown }
-  if (typeof base64 === 'string' && Object.keys(value).length === 1) return Buffer.from(base64, 'base64')
-  return Buffer.from(asWritten ?? JSON.stringify(value))
+  if (typeof base64 !== 'string' || Object.keys(value).length > 1) return Buffer.from(asWritten())
+  const digits = base64.replaceAll(/\s/g, '').replace(/={1,2}$/, '')
+  return /^[\w+/-]*$/.test(digits) && digits.length % 4 !== 1 ? Buffer.from(digits, 'base64') : undefined
 }
 
-function headerPairs(headers: unknown): { key: string; value: Buffer | null }[] | undefined {
+function headerPairs(
+  headers: unknown,
+  asWritten: () => string
+): { key: string; value: Buffer | null | undefined }[] | undefined {
   if (typeof headers !== 'object' || headers === null) return undefined
-  if (!Array.isArray(headers))
-    return Object.entries(headers).map(([key, value]) => ({ key, value: bytesOf(value, undefined) }))
+  if (!Array.isArray(headers)) {
+    const written = membersOf(asWritten())
+    return Object.entries(headers).map(([key, value]) => ({ key, value: bytesOf(value, () => written.get(key)!) }))
+  }
   const list = headers as readonly unknown[]
-  const pairs = list.flatMap((header) => {
+  let items: readonly string[] | undefined
+  const pairs = list.flatMap((header, index) => {
     const { key, value } = (header ?? {}) as { readonly key?: unknown; readonly value?: unknown }
-    return typeof key === 'string' ? [{ key, value: bytesOf(value, undefined) }] : []
+    const written = () => membersOf((items ??= itemsOf(asWritten()))[index]!).get('value')!
+    return typeof key === 'string' ? [{ key, value: bytesOf(value, written) }] : []
   })
   return pairs.length === list.length ? pairs : undefined
 }

@@ -88,3 +88,26 @@ describe('lines of JSON', () => {
     expect(() => json(`{}\n${line}`)).toThrow(message)
   })
 })
+
+describe('lines of JSON are never changed silently', () => {
+  test.each(['{"a":9007199254740993,"b":1.10}', '[ {"key":"a","value":9007199254740993} , {"value":1.10,"key":"b"} ]'])(
+    'the headers %s keep their digits',
+    (headers) => {
+      const [record] = json(`{"value":"v","headers":${headers}}`)
+      expect(record!.headers!.map(({ value }) => String(value))).toEqual(['9007199254740993', '1.10'])
+    }
+  )
+
+  test.each([
+    ['{"value":{"base64":"no base64!"}}', 'value'],
+    ['{"key":"\\ud83d"}', 'key'],
+    ['{"headers":{"a":{"base64":"A"}}}', 'header a']
+  ])('%s is refused', (line, field) => {
+    expect(() => json(line)).toThrow(`line 1: ${field} must be valid Unicode`)
+  })
+
+  test('a line in Latin-1 is refused', () => {
+    const line = Buffer.from('{"value":"Zürich"}', 'latin1')
+    expect(() => new LineParser({ lines: 'json' }).recordsOf([line], nowMs)).toThrow('line 1 is not UTF-8')
+  })
+})

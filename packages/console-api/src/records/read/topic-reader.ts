@@ -1,7 +1,7 @@
 import { err, ok } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
-import { registryOf } from '@gregor/registry'
+import { readRulesOf, registryOf } from '@gregor/registry'
 import type { SchemaTag } from '@gregor/schemas'
 import type { OpenedRecord, ScanOrder } from '../answers.ts'
 import type { Filter } from '../work/filter.ts'
@@ -103,7 +103,12 @@ export class TopicReader {
     const { node, caller } = this.#request
     try {
       const found = await registryOf(node).schemaInTopic(caller, tag, this.#topic)
-      return found ? ok({ id: found.id, source: found.source }) : err(`${tagText(tag)} is not in the registry`)
+      if (found === undefined) return err(`${tagText(tag)} is not in the registry`)
+      const { names, transformPayload } = readRulesOf(found)
+      if (transformPayload) return err(`encrypted or transformed by a rule of ${tagText(tag)}`)
+      const note =
+        names.length > 0 ? `may be encrypted: Gregor does not run the rule ${names[0]!.slice(0, 100)}` : undefined
+      return ok({ id: found.id, source: found.source, note })
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       return err(`${tagText(tag)} cannot be looked up: ${error.message}`)

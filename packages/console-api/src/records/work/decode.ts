@@ -15,6 +15,8 @@ export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly text: string
   /** The name of its Protobuf message. */
   readonly message?: string | undefined
+  /** The payload in base64, if `text` encodes to other bytes. */
+  readonly original?: string | undefined
 }
 
 /** Undefined if the data names no schema. The error says why its schema did not help. */

@@ -45,8 +45,8 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   return { ...sides, headers: headers.map(({ key, value }) => ({ key, value: datumDraft(decodePlain(value)) })) }
 }
 
-function datumDraft({ format, data, text, schemaId, message }: Decoded): DatumDraft {
-  if (schemaId !== undefined) return { isNull: false, encoding: 'schema', text, schemaId, message }
+function datumDraft({ format, data, text, schemaId, message, original }: Decoded): DatumDraft {
+  if (schemaId !== undefined) return { isNull: false, encoding: 'schema', text, schemaId, message, original }
   if (format === 'hex') return { isNull: false, encoding: 'hex', text: hexText(data) }
   return { isNull: format === 'null', encoding: 'text', text }
 }

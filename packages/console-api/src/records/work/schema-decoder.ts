@@ -6,7 +6,14 @@ import type { Decoded } from './decode.ts'
 export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
 
 /** What the registry has, or why it gave nothing. */
-export type KnownSchema = Result<{ readonly id: number; readonly source: SchemaSource }, string>
+export type KnownSchema = Result<
+  {
+    readonly id: number
+    readonly source: SchemaSource
+    /** A warning about rules that readers should run. */ readonly note?: string | undefined
+  },
+  string
+>
 
 /** By `tagText`. */
 export type KnownSchemas = ReadonlyMap<string, KnownSchema>
@@ -72,7 +79,7 @@ export class SchemaDecoder {
   decode(
     data: Buffer,
     header: Buffer | null | undefined,
-    unions: 'plain' | 'wrapped'
+    use: 'display' | 'form'
   ): Result<Decoded, string> | undefined {
     const tag = readSchemaTag(data, header)
     if (tag === undefined || ('id' in tag && tag.id <= 0)) return undefined
@@ -83,19 +90,24 @@ export class SchemaDecoder {
       return undefined
     }
     if (!known.ok) return known
-    const { id, source } = known.value
+    const { id, source, note } = known.value
     const format = formats[source.type]
     const misfit = (why: string) => err(`does not fit the ${format} of ${name}: ${why.slice(0, 200)}`)
     const payload = readPayload(source.type, data, header)
     if (payload === undefined) return misfit('it names no message')
     const { codec, messageNames } = this.#codecs!.of(source)
-    const text = codec.ok ? codec.value.decode(payload, { unions }) : codec
+    if (!codec.ok) return misfit(codec.error.message)
+    if (use === 'form' && note !== undefined) return err(note)
+    const checked = use === 'form' ? codec.value.decodeAndCheck(payload, 'wrapped') : undefined
+    const text = checked?.ok ? ok(checked.value.text) : codec.value.decode(payload, { unions: 'plain', exact: true })
     if (!text.ok) return misfit(text.error.message)
     return ok({
       format,
       data,
       text: text.value,
       schemaId: id,
+      note,
+      original: checked?.ok && !checked.value.isReversible ? Buffer.from(payload.bytes).toString('base64') : undefined,
       message: messageNames?.get(payload.indexes?.join('.') ?? '0')
     })
   }

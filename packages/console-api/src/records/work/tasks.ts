@@ -57,7 +57,7 @@ export async function runTask(task: Task): Promise<Done> {
 
 function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
   const { job, slice, readAs, batchBytesMax } = task
-  const decode = createDecoder(readAs, (data, header) => schemas.decode(data, header, 'plain'))
+  const decode = createDecoder(readAs, (data, header) => schemas.decode(data, header, 'display'))
   if (job.kind === 'sift') {
     const matches = compileFilter(job.filter, decode)
     return matches.ok ? ok(sift(slice, { ...job, batchBytesMax, decode, matches: matches.value })) : matches
@@ -72,7 +72,5 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
 /** For text that gives the same bytes again. Forced text does not, and a plain union may fit another branch. */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)
-  return createDecoder({ key: exact(key), value: exact(value) }, (data, header) =>
-    schemas.decode(data, header, 'wrapped')
-  )
+  return createDecoder({ key: exact(key), value: exact(value) }, (data, header) => schemas.decode(data, header, 'form'))
 }

@@ -1,0 +1,107 @@
+import { groupBy } from '@gregor/base'
+import type { HttpRequest } from '@gregor/http'
+import { isSameJson, type Json, parseJson, printJson } from '@gregor/schemas'
+import type { Fields } from '../input/fields.ts'
+import { Recent } from '../recent.ts'
+import { Decoder } from '../schemas/decoder.ts'
+import { Encoder } from '../schemas/encoder.ts'
+import { schemaHeaderOf } from '../schemas/schema-header.ts'
+import type { OutgoingRecord } from '../writing/topic-writer.ts'
+
+type Field = 'key' | 'value'
+
+const encodersMax = 100
+
+/** A key or value that a schema has yet to encode. */
+export interface Pending {
+  readonly json: Json
+  /** Undefined for the schema of the query. */
+  readonly id?: number | undefined
+  readonly message?: string | undefined
+  /** The bytes from which `json` was read. */
+  readonly original?: Buffer | undefined
+}
+
+export interface LineRecord extends OutgoingRecord {
+  /** Counted from 1. */
+  readonly line: number
+  readonly pending: Readonly<Partial<Record<Field, Pending | undefined>>>
+}
+
+/** Encodes the keys and values of lines, with the schema of the query or with the one that a line names. */
+export class LineEncoder {
+  readonly #request: HttpRequest
+  readonly #ofQuery: Encoder | undefined
+  readonly #encoders = new Recent<Encoder>(encodersMax)
+  readonly #decoder: Decoder
+
+  constructor(request: HttpRequest, ofQuery: Encoder | undefined) {
+    this.#request = request
+    this.#ofQuery = ofQuery
+    this.#decoder = new Decoder(request)
+  }
+
+  get encodesAllValues(): boolean {
+    return this.#ofQuery !== undefined
+  }
+
+  /** Undefined if no schema applies. Null is a tombstone, unless the line has it from a schema. */
+  pendingIn(line: Fields, field: Field): Pending | undefined {
+    const json = line.json(field) ?? null
+    const note = line.object(`${field}Schema`)?.only(['id', 'message', 'base64', 'skippedRules'])
+    const usesQuery = field === 'value' && this.encodesAllValues
+    if (note === undefined) return usesQuery && json !== null ? { json } : undefined
+    const id = usesQuery ? undefined : (note.integer('id') ?? note.missing('id'))
+    return { json, id, message: note.text('message'), original: note.base64('base64') }
+  }
+
+  async encode(records: readonly LineRecord[]): Promise<readonly LineRecord[]> {
+    return this.#encodeField(await this.#encodeField(records, 'key'), 'value')
+  }
+
+  async #encodeField(records: readonly LineRecord[], field: Field): Promise<readonly LineRecord[]> {
+    const waiting = records.filter(({ pending }) => pending[field] !== undefined)
+    if (waiting.length === 0) return records
+    const encoded = new Map<LineRecord, Buffer | null>()
+    const groups = groupBy(waiting, ({ pending }) => `${pending[field]!.id} ${pending[field]!.message}`)
+    for (const alike of groups.values()) {
+      const { id, message } = alike[0]!.pending[field]!
+      const encoder = id === undefined ? this.#ofQuery! : await this.#encoderOf(id, field)
+      for (const record of await this.#unchanged(alike, field, encoder))
+        encoded.set(record, record.pending[field]!.original!)
+      const rest = alike.filter((record) => !encoded.has(record))
+      const results = await encoder.encodeOrFail(
+        rest.map((record) => ({ text: printJson(record.pending[field]!.json), header: schemaHeaderOf(record, field) })),
+        (index) => `${field === 'key' ? 'The key of line' : 'Line'} ${rest[index]!.line}`,
+        { message }
+      )
+      for (const [index, record] of rest.entries()) encoded.set(record, results[index]!)
+    }
+    return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
+  }
+
+  /** The records whose original bytes still mean what their line says. A line that was edited is encoded again. */
+  async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
+    if (encoder.ruleProblem !== undefined) return []
+    const topic = this.#request.param('topic')
+    const candidates = records.filter(({ pending }) => pending[field]!.original !== undefined)
+    const decoded = await this.#decoder.decodeExactly(
+      candidates.map((record) => ({ ...record, topic, [field]: record.pending[field]!.original })),
+      field
+    )
+    return candidates.filter(({ pending }, index) => {
+      const { json, message } = pending[field]!
+      const read = decoded[index]
+      if (read?.schema.id !== encoder.schema.id || read.schema.message !== message) return false
+      const parsed = parseJson(read.text)
+      return parsed.ok && isSameJson(parsed.value, json)
+    })
+  }
+
+  async #encoderOf(id: number, field: Field): Promise<Encoder> {
+    const key = `${field} ${id}`
+    const encoder = this.#encoders.get(key) ?? (await Encoder.find(this.#request, { field, id }))
+    this.#encoders.set(key, encoder)
+    return encoder
+  }
+}

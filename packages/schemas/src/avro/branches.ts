@@ -1,0 +1,39 @@
+import { integerOf, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { shortName } from '../names.ts'
+import { decimalOf } from './decimal.ts'
+import { type AvroType, nameOf, type UnionType } from './model.ts'
+
+/** The branch that an object such as `{"string":"a"}` names, if any. A short name counts if only one branch has it. */
+export function namedBranch({ branches }: UnionType, json: Json): { index: number; value: Json } | undefined {
+  if (!isJsonObject(json) || json.size !== 1) return undefined
+  const [name, value] = [...json][0]!
+  const fullNames = branches.map(nameOf)
+  const names = fullNames.includes(name) ? fullNames : fullNames.map(shortName)
+  const index = names.indexOf(name)
+  return index >= 0 && index === names.lastIndexOf(name) ? { index, value } : undefined
+}
+
+/** The indexes of the branches in the order in which a plain value tries them: those that keep it exactly come first. */
+export function branchOrder({ branches }: UnionType, json: Json): number[] {
+  const ranks = branches.map((branch) => rankOf(branch, json))
+  return [...ranks.keys()].toSorted((a, b) => ranks[a]! - ranks[b]!)
+}
+
+function rankOf(type: AvroType, json: Json): number {
+  if (decimalOf(type) !== undefined) return 3
+  if (!(json instanceof JsonNumber) || (type.kind !== 'float' && type.kind !== 'double')) return 0
+  const { value } = json
+  if (type.kind === 'float' && Math.fround(value) !== value) return 2
+  const integer = integerOf(json)
+  return integer !== undefined && integer !== BigInt(value) ? 1 : 0
+}
+
+/**
+ * Whether a plain value that fits `chosen` may mean `other` just as well. Two records, enums or fixed types differ by name
+ * alone, whereas an int and a long hold the same number. This looks only at the keys of a record, to spare most attempts.
+ */
+export function isRival(chosen: AvroType, other: AvroType, json: Json): boolean {
+  if (!('name' in chosen) || other === chosen || other.kind !== chosen.kind) return false
+  if (other.kind !== 'record' || !isJsonObject(json)) return true
+  return other.fields.filter(({ name }) => json.has(name)).length === json.size
+}

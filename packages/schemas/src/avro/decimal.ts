@@ -1,0 +1,129 @@
+import { err, ok, type Result } from '@gregor/base'
+import { type DecimalNumber, parseDecimal, scaledInteger } from '../json/decimal-number.ts'
+import { excerpt } from '../json/print.ts'
+import { integerOf, type Json, JsonNumber } from '../json/value.ts'
+import { attempt } from '../refusal.ts'
+import { ByteReader, ByteWriter } from './binary.ts'
+import type { AvroType } from './model.ts'
+
+/** The logical types `decimal` and `big-decimal`. */
+export interface DecimalType {
+  readonly precision: number
+  /** Undefined for `big-decimal`, where each value has its own. */
+  readonly scale: number | undefined
+  /** The length of a `fixed`. */
+  readonly size: number | undefined
+}
+
+interface Amount {
+  readonly unscaled: bigint
+  readonly scale: number
+}
+
+/** Bounds the work on one number. PostgreSQL allows no higher precision either. */
+const DIGITS_MAX = 1000
+const BYTES_MAX = 512
+/** A JSON parser that uses doubles keeps this many digits. */
+const DOUBLE_DIGITS = 15
+
+/** Undefined for other types, and for invalid attributes, which the specification says to ignore. */
+export function decimalOf(type: AvroType): DecimalType | undefined {
+  if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
+  const { properties } = type
+  const size = type.kind === 'fixed' ? type.size : undefined
+  const logicalType = properties.get('logicalType')
+  if (logicalType === 'big-decimal' && size === undefined) return { precision: DIGITS_MAX, scale: undefined, size }
+  if (logicalType !== 'decimal') return undefined
+  const precision = Number(integerOf(properties.get('precision')))
+  const scale = properties.has('scale') ? Number(integerOf(properties.get('scale'))) : 0
+  const isValid = precision > 0 && scale >= 0 && scale <= Math.min(precision, DIGITS_MAX) && (size ?? 0) <= BYTES_MAX
+  return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
+}
+
+/** A JSON number, or a string if many parsers would round the number. Undefined if the bytes are not a decimal. */
+export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
+  const amount = amountOf(type, bytes)
+  if (amount === undefined) return undefined
+  const text = amountText(amount)
+  const fitsDouble = parseDecimal(text)!.digits.length <= DOUBLE_DIGITS && text.length < 300
+  return fitsDouble ? text : `"${text}"`
+}
+
+/**
+ * The bytes for a JSON value, or the end of a sentence that says what to send. Avro's JSON encoding writes the bytes as a string,
+ * so a short string such as "1.5" has two meanings and is refused.
+ */
+export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
+  const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
+  // Bytes that spell such a long number by chance do not occur.
+  const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
+  const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
+  const amount = given && amountOf(type, given)
+  const isValid = amount !== undefined && digitsOf(amount).length <= type.precision
+  if (isValid && !looksTyped(text, isStandardJson)) return ok(given!)
+  const bytes = number && bytesOf(type, number)
+  if (bytes !== undefined) return ok(bytes)
+  if (isValid)
+    return err(
+      `is ${excerpt(json)}, which as the bytes of a decimal means ${amountText(amount)}. Send the amount as a JSON number, without quotes`
+    )
+  return err(`must be ${described(type)}${number ? '' : ', without quotes'}, but is ${excerpt(json)}`)
+}
+
+const typedForms = [
+  /^ *[+-]?(?=[.,]?\d)[\d.,]+(?:e[+-]?\d+)? *$/i,
+  // With a currency or a unit.
+  /^(?=.*\d[.,]\d)[ -~£]+$/,
+  // Base64.
+  /^(?:[\w+/]{4})*[\w+/]{2}(?:[\w+/]=|==)$/
+]
+
+/** Whether a person or a program is more likely to have meant a number than bytes. */
+function looksTyped(text: string, isStandardJson: boolean): boolean {
+  // In Avro's JSON encoding, common amounts are one or two digits: 0.50 is "2", and 123.45 is "09".
+  if (isStandardJson ? text.length <= 2 : /^0\d$/.test(text)) return false
+  return typedForms.some((form) => form.test(text))
+}
+
+function described({ precision, scale, size }: DecimalType): string {
+  if (scale === undefined) return `a number of at most ${precision} digits`
+  const space = size === undefined ? '' : ` that fits ${size} bytes`
+  return `a number with at most ${precision - scale} digits before the point and ${scale} after it${space}`
+}
+
+const digitsOf = ({ unscaled }: Amount): string => String(unscaled < 0n ? -unscaled : unscaled)
+
+function amountText(amount: Amount): string {
+  const { unscaled, scale } = amount
+  if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}e${-scale}`
+  const digits = digitsOf(amount).padStart(scale + 1, '0')
+  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+}
+
+function amountOf({ scale, size }: DecimalType, bytes: Buffer): Amount | undefined {
+  if (bytes.length === 0 || bytes.length > BYTES_MAX || bytes.length !== (size ?? bytes.length)) return undefined
+  if (scale !== undefined)
+    return { unscaled: BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)), scale }
+  const input = new ByteReader(bytes)
+  const parts = attempt(() => ({ unscaled: input.bytes(), scale: input.count() }))
+  if (!parts.ok || input.left > 0 || Math.abs(parts.value.scale) > 200) return undefined
+  return amountOf({ precision: DIGITS_MAX, scale: parts.value.scale, size }, parts.value.unscaled)
+}
+
+function bytesOf({ precision, scale, size }: DecimalType, number: DecimalNumber): Buffer | undefined {
+  const unscaled = scaledInteger(number, scale ?? number.scale, precision)
+  if (unscaled === undefined) return undefined
+  // Two's complement in the fewest bytes, as Java writes it.
+  const magnitude = unscaled < 0n ? -unscaled - 1n : unscaled
+  const needed = Math.floor(magnitude.toString(2).length / 8) + 1
+  const length = size ?? needed
+  if (needed > length) return undefined
+  const hex = BigInt.asUintN(8 * length, unscaled).toString(16)
+  const bytes = Buffer.from(hex.padStart(2 * length, '0'), 'hex')
+  if (scale !== undefined) return bytes
+  if (Math.abs(number.scale) >= 2 ** 31) return undefined
+  const output = new ByteWriter()
+  output.bytes(bytes)
+  output.long(number.scale)
+  return Buffer.from(output.finish())
+}

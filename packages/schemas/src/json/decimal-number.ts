@@ -1,0 +1,34 @@
+/** The exact value of a number text: `digits` times ten to the power of `exponent`. */
+export interface DecimalNumber {
+  readonly isNegative: boolean
+  /** Without leading and trailing zeros, so it is empty for 0. */
+  readonly digits: string
+  readonly exponent: number
+  /** The number of decimal places as written, which is 2 for `1.10` and -3 for `1e3`. */
+  readonly scale: number
+}
+
+const NUMBER = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i
+
+/** Accepts JSON's numbers, and also forms such as `+1`, `.5` and `007`. */
+export function parseDecimal(text: string): DecimalNumber | undefined {
+  const [, sign, whole, fraction = '', power = '0'] = NUMBER.exec(text) ?? []
+  if (whole === undefined) return undefined
+  const all = whole + fraction
+  let end = all.length
+  while (all[end - 1] === '0') end--
+  const digits = all.slice(0, end).replace(/^0+/, '')
+  const scale = fraction.length - Number(power)
+  return { isNegative: sign === '-', digits, exponent: digits === '' ? 0 : all.length - end - scale, scale }
+}
+
+export const isSameDecimal = (a: DecimalNumber, b: DecimalNumber): boolean =>
+  a.digits === b.digits && a.exponent === b.exponent && a.isNegative === b.isNegative
+
+/** The number times ten to the power of `scale`. Undefined if that has a fraction, or more than `digitsMax` digits. */
+export function scaledInteger(number: DecimalNumber, scale: number, digitsMax: number): bigint | undefined {
+  if (number.digits === '') return 0n
+  const zeros = number.exponent + scale
+  if (!(zeros >= 0 && number.digits.length + zeros <= digitsMax)) return undefined
+  return BigInt(`${number.isNegative ? '-' : ''}${number.digits}${'0'.repeat(zeros)}`)
+}

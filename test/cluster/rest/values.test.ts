@@ -1,0 +1,159 @@
+// Values with a schema pass every route of a real broker unchanged, or are refused.
+import { describe, expect, test } from '@jest/globals'
+import { lines, type Parsed, parseLines, refused, v2 } from './client.ts'
+import { curl, withOneBroker } from './one-broker.ts'
+
+withOneBroker()
+
+const amount = { type: 'bytes', logicalType: 'decimal', precision: 10, scale: 2 }
+const event = (name: string) => ({ type: 'record', name, fields: [{ name: 'order', type: 'long' }] })
+const hex = (digits: string): Buffer => Buffer.from(digits.replaceAll(' ', ''), 'hex')
+const prefix = (id: number): string => `00${id.toString(16).padStart(8, '0')}`
+const asBytes = (digits: string) => ({ base64: hex(digits).toString('base64') })
+
+async function register(subject: string, schema: unknown, more: object = {}): Promise<number> {
+  const text = typeof schema === 'string' ? schema : JSON.stringify(schema)
+  return (await curl.post(`/subjects/${subject}/versions`, { schema: text, ...more })).json.id
+}
+
+const writeLines = (path: string, records: readonly object[]) =>
+  curl.post(`/v1/topics/${path}`, records.map((record) => JSON.stringify(record)).join('\n'), lines)
+
+const storedIn = async (topic: string) =>
+  (await curl.records(topic, 'format=base64')).map(({ key, value, headers }) => ({ key, value, headers }))
+
+const inConsole = (method: string, path: string, body?: unknown) =>
+  curl.call(method, `/console/api/topics/${path}`, { body, headers: ['X-Gregor-Console: 1'] })
+
+/** Sends a JSON value on each route that encodes by a schema, and gives the responses as text. */
+async function writeEverywhere(topic: string, id: number, json: string): Promise<string[]> {
+  const v3 = `${await curl.v3()}/topics/${topic}/records`
+  const value = { encoding: 'schema', schemaId: id, text: json }
+  const replies = [
+    await curl.post(`/v1/topics/${topic}?schema=${id}`, json),
+    await curl.post(`/v1/topics/${topic}?schema=latest`, json, lines),
+    await curl.post(`/v1/topics/${topic}?lines=records`, `{"value":${json},"valueSchema":{"id":${id}}}`, lines),
+    await curl.post(`/topics/${topic}`, `{"value_schema_id":${id},"records":[{"value":${json}}]}`, v2('avro')),
+    await curl.post(v3, `{"value":{"data":${json}}}`),
+    await curl.post(`${v3}:batch`, `{"entries":[{"id":"a","value":{"data":${json}}}]}`),
+    await inConsole('POST', `${topic}/records`, { key: { isNull: true }, value })
+  ]
+  return replies.map(({ text }) => text)
+}
+
+test('every route writes a decimal from a number, refuses it in quotes, and reads it', async () => {
+  await curl.createTopic('bills')
+  const id = await register('bills-value', amount)
+  for (const text of await writeEverywhere('bills', id, '"12.34"')) expect(text).toContain('without quotes')
+  const { length } = await writeEverywhere('bills', id, '123.45')
+  const { base64 } = asBytes(`${prefix(id)} 04 3039`)
+  expect((await storedIn('bills')).map(({ value }) => value)).toEqual(Array(length).fill(base64))
+
+  expect((await curl.records('bills'))[0]).toMatchObject({ value: 123.45, valueSchema: { id } })
+  expect((await curl.take('billing', 'topic=bills'))[0]).toMatchObject({ value: 123.45, valueSchema: { id } })
+  expect((await inConsole('GET', 'bills/records/0/0')).json.value.text).toBe('123.45')
+  expect((await curl.records('bills', 'format=plain'))[0].value).toBe('09')
+  const standard = await curl.get('/topics/bills/partitions/0/records?offset=0', { accept: v2('avro') })
+  expect(standard.json[0].value).toBe('09')
+})
+
+describe('records of other writers', () => {
+  let ids: Record<string, number>
+
+  async function fill(topic: string): Promise<void> {
+    const proto = 'syntax = "proto3"; message Paid { int32 a = 1; } message Cancelled { int32 a = 1; int32 b = 2; }'
+    ids = {
+      events: await register('events', ['null', event('Paid'), event('Cancelled'), amount]),
+      key: await register('ids', '"long"'),
+      proto: await register('proto', proto, { schemaType: 'PROTOBUF' }),
+      json: await register('json', '{}', { schemaType: 'JSON' })
+    }
+    const [events, protoPrefix] = [prefix(ids['events']!), prefix(ids['proto']!)]
+    await curl.createTopic(topic)
+    const written = await writeLines(`${topic}?lines=records`, [
+      { key: asBytes(`${prefix(ids['key']!)} 0e`), value: asBytes(`${events} 02 0e`) },
+      { value: asBytes(`${events} 04 0e`) },
+      // A null of the schema, a tombstone, and a padded decimal.
+      { value: asBytes(`${events} 00`) },
+      { value: null },
+      { value: asBytes(`${events} 06 04 ff80`) },
+      // The second message with an unknown field, and with its fields out of order.
+      { value: asBytes(`${protoPrefix} 0202 0807 7801`) },
+      { value: asBytes(`${protoPrefix} 0202 1001 0807`) },
+      { value: asBytes(prefix(ids['json']!) + Buffer.from('{"a": "\\u00fc"}').toString('hex')) },
+      { value: '{"base64":"AA=="}' },
+      { value: asBytes('04 0e'), headers: [{ key: '__value_schema_id', value: asBytes(events) }] }
+    ])
+    expect(written.json.records).toBe(10)
+  }
+
+  test('are copied byte for byte by the lines that a read gives', async () => {
+    await Promise.all([fill('source'), curl.createTopic('target')])
+    const { text } = await curl.get('/v1/topics/source?follow=false', { accept: lines })
+    expect(parseLines(text).slice(0, 6)).toMatchObject([
+      { key: 7, value: { Paid: { order: 7 } } },
+      { value: { Cancelled: { order: 7 } } },
+      { value: null, valueSchema: { id: ids['events'] } },
+      { value: null },
+      { value: -1.28 },
+      { value: { a: 7, '@unknown': 'eAE=' }, valueSchema: { message: 'Cancelled' } }
+    ])
+    expect((await curl.post('/v1/topics/target?lines=records', text, lines)).status).toBe(200)
+    expect(await storedIn('target')).toEqual(await storedIn('source'))
+  })
+
+  test('are encoded again when their line was edited', async () => {
+    await fill('edited')
+    const padded = (await curl.records('edited'))[4]
+    await writeLines('edited?lines=records', [{ ...padded, value: 5 }])
+    expect((await curl.records('edited')).at(-1).value).toBe(5)
+    const header = { key: '__value_schema_id', value: asBytes(prefix(ids['key']!)) }
+    const misnamed = await writeLines('edited?lines=records', [{ ...padded, headers: [header] }])
+    expect(misnamed).toMatchObject(refused(422, 42203, 'Remove that header'))
+  })
+
+  test('are written byte for byte by the form of the console', async () => {
+    await Promise.all([fill('opened'), curl.createTopic('drafts')])
+    // The form moves the schema of the last record from its header to a prefix.
+    const originals = (await storedIn('opened')).slice(0, -1)
+    for (const offset of originals.keys())
+      await inConsole('POST', 'drafts/records', (await inConsole('GET', `opened/records/0/${offset}`)).json.draft)
+    expect(await storedIn('drafts')).toEqual(originals)
+  })
+})
+
+describe('a schema with rules', () => {
+  const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
+
+  test('is refused by every route that encodes, and marks what is read', async () => {
+    await curl.createTopic('patients')
+    const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
+    for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')
+    const byText = { value_schema: '"string"', records: [{ value: 'clear' }] }
+    expect(await curl.post('/topics/patients', byText, v2('avro'))).toMatchObject(refused(422, 42205, '"hide"'))
+    const asKey = await writeLines('patients?lines=records', [{ key: 'clear', keySchema: { id } }])
+    expect(asKey).toMatchObject(refused(422, 42205, '"hide"'))
+    expect(await storedIn('patients')).toEqual([])
+
+    await writeLines('patients?lines=records', [{ value: asBytes(`${prefix(id)} 02 78`) }])
+    expect(await curl.records('patients')).toMatchObject([{ value: 'x', valueSchema: { skippedRules: ['hide'] } }])
+    expect((await inConsole('GET', 'patients/records/0/0')).json).toMatchObject({
+      value: { note: expect.stringContaining('may be encrypted') },
+      draft: { value: { encoding: 'hex' } }
+    })
+  })
+
+  test('for the whole payload is not used to decode it', async () => {
+    await curl.createTopic('sealed')
+    const id = await register('sealed-value', '"long"', { ruleSet: { encodingRules: [hide] } })
+    const value = asBytes(`${prefix(id)} ff 01`)
+    await writeLines('sealed?lines=records', [{ value }])
+    expect((await curl.records('sealed')).map((record: Parsed) => record.value)).toEqual([value])
+  })
+})
+
+test('a read refuses an offset without its partition, whatever its size', async () => {
+  await curl.createTopic('clicks')
+  for (const from of ['17', '5000000090'])
+    expect(await curl.get(`/v1/topics/clicks?follow=false&from=${from}`)).toMatchObject(refused(400, 400, 'as in 0:12'))
+})
