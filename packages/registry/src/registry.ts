@@ -62,9 +62,15 @@ export class Registry {
       : this.schemaOf(caller, tag, `${topic}-key`)
   }
 
-  /** Why Gregor must not encode a record for these subjects with this schema, or undefined if it may. */
-  whyNotWritable(schema: Version, subjects: readonly string[]): string | undefined {
-    const rules = writeRulesOf(this.store.reader.state, schema, subjects)
+  /**
+   * Why Gregor must not encode a record for these subjects with this schema, or undefined if it may. `withLatest` adds the
+   * rules of the latest version of its subject.
+   */
+  whyNotWritable(schema: Version, subjects: readonly string[], { withLatest = false } = {}): string | undefined {
+    const { state } = this.store.reader
+    const latest = withLatest ? state.versionsOf(schema.subject).findLast(isLive) : undefined
+    const own = writeRulesOf(state, schema, subjects)
+    const rules = own.length === 0 && latest !== undefined ? writeRulesOf(state, latest, []) : own
     if (rules.length === 0) return undefined
     const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
     return `Writers must run ${named}, and Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`

@@ -143,6 +143,14 @@ describe('a schema with rules', () => {
     })
   })
 
+  test('is not bypassed by the text of its version from before the rules', async () => {
+    await curl.createTopic('later')
+    const write = () => curl.post('/topics/later', { value_schema: '"int"', records: [{ value: 1 }] }, v2('avro'))
+    expect((await write()).status).toBe(200)
+    await register('later-value', '"int"', { ruleSet: { domainRules: [hide] } })
+    expect(await write()).toMatchObject(refused(422, 42205, '"hide"'))
+  })
+
   test('for the whole payload is not used to decode it', async () => {
     await curl.createTopic('sealed')
     const id = await register('sealed-value', '"long"', { ruleSet: { encodingRules: [hide] } })

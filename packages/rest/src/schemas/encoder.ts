@@ -23,13 +23,16 @@ export class Encoder {
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
-    return new Encoder(request.node, await findSchema(request, choice), subjects)
+    const schema = await findSchema(request, choice)
+    // A schema text cannot carry rules, so it also matches the version from before they were added.
+    const withLatest = choice.id === undefined && choice.text !== undefined
+    return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }
 
-  private constructor(node: HttpNode, schema: ResolvedSchema, subjects: readonly string[]) {
+  private constructor(node: HttpNode, schema: ResolvedSchema, ruleProblem: string | undefined) {
     this.#node = node
     this.schema = schema
-    this.ruleProblem = registryOf(node).whyNotWritable(schema, subjects)
+    this.ruleProblem = ruleProblem
   }
 
   async encode(

@@ -45,8 +45,7 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined
   const text = amountText(amount)
-  const fitsDouble = parseDecimal(text)!.digits.length <= DOUBLE_DIGITS && text.length < 300
-  return fitsDouble ? text : `"${text}"`
+  return parseDecimal(text)!.digits.length <= DOUBLE_DIGITS ? text : `"${text}"`
 }
 
 /**
@@ -106,7 +105,7 @@ function amountOf({ scale, size }: DecimalType, bytes: Buffer): Amount | undefin
     return { unscaled: BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)), scale }
   const input = new ByteReader(bytes)
   const parts = attempt(() => ({ unscaled: input.bytes(), scale: input.count() }))
-  if (!parts.ok || input.left > 0 || Math.abs(parts.value.scale) > 200) return undefined
+  if (!parts.ok || input.left > 0 || Math.abs(parts.value.scale) > DIGITS_MAX) return undefined
   return amountOf({ precision: DIGITS_MAX, scale: parts.value.scale, size }, parts.value.unscaled)
 }
 
@@ -121,7 +120,7 @@ function bytesOf({ precision, scale, size }: DecimalType, number: DecimalNumber)
   const hex = BigInt.asUintN(8 * length, unscaled).toString(16)
   const bytes = Buffer.from(hex.padStart(2 * length, '0'), 'hex')
   if (scale !== undefined) return bytes
-  if (Math.abs(number.scale) >= 2 ** 31) return undefined
+  if (Math.abs(number.scale) > DIGITS_MAX) return undefined
   const output = new ByteWriter()
   output.bytes(bytes)
   output.long(number.scale)
