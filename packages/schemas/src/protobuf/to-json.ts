@@ -43,12 +43,9 @@ class Printer {
     if (field.repeated) return `[${(value as unknown[]).map((item) => this.#value(field, item)).join()}]`
     if (!field.map) return this.#value(field, value)
     const { keyType } = field as unknown as protobufjs.MapField
-    // The decoder stores a 64-bit key as its eight bytes.
-    const keyText = (key: string) =>
-      keyType.endsWith('64') && key.length === 8
-        ? String(protobufjs.util.longFromHash(key, /^(?:u|fixed)/.test(keyType)))
-        : key
-    const entries = Object.entries(value).map(([key, item]) => this.#member(keyText(key), this.#value(field, item)))
+    const entries = Object.entries(value).map(([key, item]) =>
+      this.#member(keyText(keyType, key), this.#value(field, item))
+    )
     return `{${entries.join()}}`
   }
 
@@ -89,6 +86,13 @@ class Printer {
     this.#characters.spend(text.length + 1)
     return text
   }
+}
+
+/** The decoder stores a 64-bit key as its eight bytes. */
+function keyText(keyType: string, key: string): string {
+  if (!keyType.endsWith('64') || key.length !== 8) return key
+  const bytes = Buffer.from(key, 'latin1')
+  return String(/^(?:u|fixed)/.test(keyType) ? bytes.readBigUInt64LE() : bytes.readBigInt64LE())
 }
 
 function ownForm(type: Type, message: object): unknown {
