@@ -72,7 +72,7 @@ export class SimLink {
   /** Nothing arrives any more, in either direction, and nobody is told. */
   frozen = false
 
-  /** `takesParts`: false = the follower is of a version that does not know records in parts, nor acknowledges where its log begins. */
+  /** `takesParts`: false = the follower is of a version that knows neither records in parts nor echoes, and does not acknowledge its log start. */
   constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
     this.followerId = followerId
     this.leaderId = leaderId
@@ -83,7 +83,7 @@ export class SimLink {
     }
     this.follower = new End((message) => {
       const follow = message.follow?.map((wish) => ({ ...wish, acknowledgesLogStart: false }))
-      const known = takesParts ? message : { ...message, takesParts: false, follow }
+      const known = takesParts ? message : { ...message, takesParts: false, echoes: false, echoMicros: 0, follow }
       const bytes = Buffer.from(FollowerMessage.encode(known))
       this.leader.inbox.push(FollowerMessage.decode(bytes))
     }, closeBy('follower'))

@@ -79,6 +79,16 @@ describe('a cut between leader and follower, while the controller reaches both',
       await sites.heal()
     }
   )
+
+  test('moves the leadership only once for each replica if no two of them reach each other', async () => {
+    const sites = await Sites.start(4)
+    await sites.write(sites.others, { gapMs: 500 })
+    const { leaderEpoch } = sites.partition
+    sites.cut(sites.others, sites.others)
+    await sites.stage.pass(12_000)
+    expect(sites.partition.leaderEpoch - leaderEpoch).toBeLessThanOrEqual(sites.others.length)
+    expect(sites.partition.isr).toHaveLength(3)
+  })
 })
 
 describe('a leader that is cut off from the controller and its followers', () => {

@@ -1,0 +1,42 @@
+import { ApiKey } from '@gregor/protocol'
+import type { Isolation } from '@gregor/replication'
+import { expect, test } from '@jest/globals'
+import { ClientRedirects } from '../../src/requests/client-redirects.ts'
+import { brokerConnection, CloseConnection } from '../../src/requests/request-context.ts'
+
+/** A client sends these requests every 100 ms for a minute, and reconnects at once. Returns when its connections were closed. */
+function closingTimes(isolation: Isolation | undefined, apiKeys: readonly number[]): number[] {
+  let nowMs = 0
+  const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
+  const redirects = new ClientRedirects({ replicas: { isolation: () => isolation }, clock })
+  const times: number[] = []
+  for (let connection = { ...brokerConnection }; nowMs < 60_000; nowMs += 100) {
+    try {
+      for (const apiKey of apiKeys) redirects.check(apiKey, connection)
+    } catch (error) {
+      if (!(error instanceof CloseConnection)) throw error
+      times.push(nowMs)
+      connection = { ...brokerConnection }
+    }
+  }
+  return times
+}
+
+test('a broker that is not isolated closes no connection', () => {
+  expect(closingTimes(undefined, [ApiKey.Produce, ApiKey.Metadata])).toEqual([])
+})
+
+test.each([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])(
+  'an isolated broker closes connections with requests of key %i at growing intervals',
+  (apiKey) => {
+    expect(closingTimes('alone', [apiKey])).toEqual([500, 1_200, 2_600, 5_400, 11_000, 22_200, 44_600])
+  }
+)
+
+test('the last broker keeps the connections of admin tools', () => {
+  expect(closingTimes('alone', [ApiKey.Metadata, ApiKey.DescribeQuorum])).toEqual([])
+})
+
+test('a broker that is cut off closes the connection of a producer as soon as that asks for metadata', () => {
+  expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
+})
