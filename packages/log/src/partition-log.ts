@@ -476,6 +476,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async applyRetention(): Promise<number> {
     let bytes = 0
+    const active = activeSegment(this.#state)
     const work = async (): Promise<void> => {
       bytes = await deleteOldSegments(this.#state, this.#services, {
         saveCheckpoints: () => this.#host.saveCheckpoints(),
@@ -486,6 +487,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
     // Without room it ends, and the next one goes on.
     await this.#files.exclusively(work, { repeatable: true }).catch(() => undefined)
+    if (activeSegment(this.#state) !== active) this.#host.noteCleanable(this)
     return bytes
   }
 

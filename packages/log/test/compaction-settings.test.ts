@@ -71,6 +71,21 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['a=2', 'b=1', 'b=2'])
   })
 
+  test('max.compaction.lag.ms: a log without further appends is compacted too', async () => {
+    const config = { ...compacted, 'max.compaction.lag.ms': HOUR_MS, 'segment.bytes': 1 << 20 }
+    const log = await openCompacted(disk, time, { config })
+    fill(log, ['a=1', 'a=2'])
+    await replicated(log)
+    const afterWaiting = async (ms: number): Promise<string[]> => {
+      time.nowMs += ms
+      await log.applyRetention()
+      await maintain(disk, time)
+      return left(log)
+    }
+    expect(await afterWaiting(HOUR_MS / 2)).toEqual(['a=1', 'a=2'])
+    expect(await afterWaiting(HOUR_MS)).toEqual(['a=2'])
+  })
+
   test('min.cleanable.dirty.ratio: a log is compacted when more than that part of it is new', async () => {
     const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0.4 } })
     fill(log, ['a=1', 'b=1', 'c=1', 'z=1'])

@@ -177,7 +177,7 @@ export const topicKeys = configKeys({
     defaultValue: longMax,
     min: 1,
     brokerDefault: 'log.cleaner.max.compaction.lag.ms',
-    doc: 'The longest time that a record of a compacted topic may stay uncompacted, whatever min.cleanable.dirty.ratio says. A segment ends after this time, too.'
+    doc: 'The longest time that a record of a compacted topic may stay uncompacted, whatever min.cleanable.dirty.ratio says. A segment ends after this time, too; without new records, at the next retention check.'
   }),
   'max.message.bytes': intKey({
     defaultValue: 1_048_588,

@@ -2,7 +2,7 @@ import { Offset, TimestampMs } from '@gregor/base'
 import { roll } from '../append/append-batches.ts'
 import { flushLog } from '../flush/flush-log.ts'
 import { DELETED_SUFFIX } from '../layout.ts'
-import { isTiered, localRetention, type Retention } from '../log-config.ts'
+import { isCompacted, isTiered, localRetention, type Retention } from '../log-config.ts'
 import {
   activeSegment,
   type LogServices,
@@ -12,7 +12,7 @@ import {
   uncacheThrough
 } from '../log-state.ts'
 import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
-import { loadMaxTimestamp } from '../segment/resume-segment.ts'
+import { loadFirstTimestamp, loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
 /** What retention needs to know of a segment. */
@@ -70,8 +70,11 @@ export async function deleteOldSegments(
 ): Promise<number> {
   const nowMs = TimestampMs(services.clock.wallMs())
   state.producers.expire(services.clock.monotonicMs(), state.config['producer.id.expiration.ms'])
-  if (!mayDelete(state)) return 0
-  const { count, rolls } = plan(state, await agesOf(state, services), nowMs)
+  const isOverdue = await awaitsCompaction(state, services, nowMs)
+  if (!isOverdue && !mayDelete(state)) return 0
+  const planned = plan(state, await agesOf(state, services), nowMs)
+  const { count } = planned
+  const rolls = planned.rolls || (isOverdue && activeSegment(state).sizeBytes > 0)
   if (count === 0 && !rolls) return 0
   if (state.diskSpace.isFull) return deleteAtOnce(state, services, { ...options, count })
   if (rolls) roll(state, services, state.logEndOffset)
@@ -91,6 +94,18 @@ export async function deleteOldSegments(
     'retention removed segments'
   )
   return removed.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
+}
+
+/**
+ * Whether the active segment has a record older than max.compaction.lag.ms. Without further appends nothing else would close it,
+ * so a value that a tombstone has erased would stay for ever.
+ */
+async function awaitsCompaction(state: LogState, services: LogServices, nowMs: TimestampMs): Promise<boolean> {
+  const lagMs = state.config['max.compaction.lag.ms']
+  const active = activeSegment(state)
+  if (!isCompacted(state.config) || !Number.isSafeInteger(lagMs) || active.writtenBytes === 0) return false
+  const firstMs = await loadFirstTimestamp(services, active)
+  return nowMs - (firstMs < 0 ? active.createdMs : firstMs) > lagMs
 }
 
 /** How many segments go, and whether the active one is closed first. */
