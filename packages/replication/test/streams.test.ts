@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { BrokerId, Offset } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { defaultReplicationLimits } from '../src/index.ts'
-import { SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
+import { SimCluster, topic, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const bytesUnderWay = (cluster: SimCluster, follower: number): number =>
   cluster
@@ -108,6 +108,21 @@ describe('pushes', () => {
     link.leader.setWritable(true)
     await cluster.settle()
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
+  })
+
+  test('of small segments do not wait for an acknowledgement each, up to 64 KiB', async () => {
+    const cluster = await SimCluster.start({ replicas: [1, 2] })
+    cluster.setSettings(topic, { 'segment.bytes': 1_500 })
+    await cluster.kill(2)
+    for (let index = 0; index < 100; index++) cluster.append(1, ['v'.repeat(1000)])
+    await cluster.settle()
+    await cluster.bootFenced(2)
+    cluster.stickDisk(2)
+    await cluster.settle()
+    expect(cluster.log(2).logEndOffset).toBe(62)
+    cluster.freeDisk(2)
+    await cluster.settle()
+    expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
   test('of a partition that catches up leave half of the window to those in sync', async () => {

@@ -19,6 +19,12 @@ import { restartFollower } from './restart-follower.ts'
  */
 const OVERDUE_MS = 1000
 
+/**
+ * A read from files ends with its segment. Until this much is under way, further reads need not wait for an acknowledgement: with
+ * one small segment for each flush, a follower might never catch up.
+ */
+const CATCH_UP_BYTES_MIN = 65_536
+
 /** Approximate bytes of a push without its records. */
 const PUSH_OVERHEAD_BYTES = 48
 
@@ -209,6 +215,9 @@ export class Pusher implements SessionOwner {
    */
   #holds(session: PushSession): boolean {
     const { clock, scheduler, limits } = this.#context
+    const { catchUp, total } = session.window.bytes
+    if (catchUp > 0 && total < Math.min(CATCH_UP_BYTES_MIN, this.#readBytesMax) && !this.#isPacedByFollower(session))
+      return false
     if (session.window.pushes >= this.#pushesAheadMax(session)) {
       session.held = true
       return true
