@@ -183,14 +183,17 @@ export class Balancer {
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
     const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
+    // A broker that is down becomes one that leaves by the passing of time, without a change of the metadata.
+    const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesHindrance(this.#options.active.core.state) !== undefined) {
       // What is in the way may go without a change of the metadata.
-      this.#isStale = this.#isEnabled || isAnyLeaving
+      this.#isStale = this.#isEnabled || isAnyLeaving || isAnyAway
       return
     }
     if (isAnyLeaving) await this.#moveLeadersAway(cluster)
     const moves = await this.#inTurns(planMoves(cluster, { movesMax: movesPerPlan }))
     this.#waiting = moves.filter(({ reason }) => mayBalance || reason.kind === 'leaving')
+    this.#isStale ||= isAnyAway && this.#waiting.length === 0
     await this.#beginMoves()
     if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
     await this.#changeLeaders(await this.#inTurns(planLeaders(cluster, { changesMax: leadersPerPlan })))

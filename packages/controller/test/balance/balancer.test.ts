@@ -220,6 +220,15 @@ test('gregor.balance.replace.after.ms: others copy the replicas of a broker that
   expect(replicasOn(gone)).toBe(0)
 })
 
+test('the replicas of a lost broker are copied while the balancer is off', async () => {
+  await start({ 'gregor.balance.replace.after.ms': '120000', 'gregor.balance.enable': 'false' })
+  const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
+  await cluster.kill(gone)
+  await cluster.time.pass(140_000)
+  await untilStill()
+  expect(replicasOn(gone)).toBe(0)
+})
+
 test('the report names the replicas that a lost broker keeps, because there is no other place for them', async () => {
   await start({ 'gregor.balance.replace.after.ms': '10000' })
   await cluster.createTopic(1, 'on-all')
