@@ -64,7 +64,8 @@ describe('a broker that somebody misses', () => {
     scene.ask()
     await time.pass(500)
     detector.heard(broker.id, { gapMs: 900, nowMs: time.nowMs })
-    await time.pass(1_200)
+    // One gap doubles the 600 ms.
+    await time.pass(600)
     expect(scene.result).toBeUndefined()
     await time.pass(200)
     expect(scene.result).toBe('silent')
