@@ -3,6 +3,7 @@ import type { QuorumState } from '../quorum-state.ts'
 import { type Check, type Finding, problem, remark } from './finding.ts'
 
 export interface QuorumCheck extends Check {
+  readonly isLeaderless?: boolean
   /** Voters that run, but have lost their metadata and wait for a quorum. */
   readonly lostVoters?: readonly number[]
 }
@@ -18,11 +19,11 @@ export function checkQuorum(quorum: QuorumState | undefined, failure?: string): 
     const [, lost, remedy] = /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(failure ?? '') ?? []
     if (lost !== undefined) {
       const findings = [problem(`the metadata quorum has no leader: ${lost}`, remedy!)]
-      return { name: 'quorum', summary: '', findings, lostVoters: lost.match(/\d+/g)!.map(Number) }
+      return { name: 'quorum', summary: '', findings, isLeaderless: true, lostVoters: lost.match(/\d+/g)!.map(Number) }
     }
     const what = `the metadata quorum has no reachable leader${failure === undefined ? '' : `: ${failure}`}`
     const todo = `start controllers until a majority of controller.quorum.voters runs. ${recoveryHint}`
-    return { name: 'quorum', summary: '', findings: [problem(what, todo)] }
+    return { name: 'quorum', summary: '', findings: [problem(what, todo)], isLeaderless: true }
   }
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
   // By the clock of the leader.

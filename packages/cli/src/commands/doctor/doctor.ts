@@ -22,7 +22,7 @@ import { examineQueues } from './check-queues.ts'
 import { checkQuorum, type QuorumCheck, recoveryHint } from './check-quorum.ts'
 import { checkSecurity } from './check-security.ts'
 import { examineTier } from './check-tier.ts'
-import type { Check } from './finding.ts'
+import { type Check, remark } from './finding.ts'
 
 /** `gregor doctor`. */
 export async function examine(session: Session): Promise<Report> {
@@ -36,7 +36,7 @@ export async function examine(session: Session): Promise<Report> {
     checkAgreement(facts),
     checkClocks(facts),
     quorum,
-    checkPartitions(await examinedPartitions(cluster)),
+    unlessOutdated(checkPartitions(await examinedPartitions(cluster)), quorum),
     await examineMoves(session, brokers),
     checkDisks(facts),
     checkReadiness(facts),
@@ -61,6 +61,15 @@ export async function examine(session: Session): Promise<Report> {
     },
     text: `cluster ${clusterId}\n${checks.map(checkText).join('\n')}\n${conclusion(problems, findings.length - problems)}`,
     healthy: problems === 0
+  }
+}
+
+/** Without a leader of the quorum, the metadata still lists brokers as in sync that have failed since. */
+function unlessOutdated(check: Check, { isLeaderless }: QuorumCheck): Check {
+  if (isLeaderless !== true || check.findings.length > 0) return check
+  return {
+    ...check,
+    findings: [remark('their state is unknown while the quorum has no leader', 'repair the quorum first')]
   }
 }
 
