@@ -28,7 +28,7 @@ export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'pee
 }
 
 /** Another node of the cluster, as the recovery found it. */
-export interface ExaminedNode {
+interface ExaminedNode {
   readonly nodeId: BrokerId
   readonly voter: boolean
   /** 'lost': it runs without its metadata log, or with an outdated one. */

@@ -20,7 +20,7 @@ export function predatesRecovery(term: number, appliedTerm: number): boolean {
 export const isMajority = (count: number, voters: number): boolean => 2 * count > voters
 
 /** Whether a node has a metadata log with any content. */
-export const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.length + firstVoters.length > 0
+const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.length + firstVoters.length > 0
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'appliedIndex'>
 
