@@ -6,7 +6,7 @@ import { offsetFileName } from '@gregor/log'
 import { buildEndTransactionBatch, buildRecordBatch, ControlRecordType, Writer } from '@gregor/protocol'
 import { partition, topic, topicIdOf } from './kafka-records.ts'
 
-export const PARTITIONS = 50
+const PARTITIONS = 50
 export const [OFFSETS, TRANSACTIONS] = ['__consumer_offsets', '__transaction_state']
 
 /** A batch of one record. `owner` selects the partition. */

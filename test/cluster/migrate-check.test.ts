@@ -1,0 +1,125 @@
+// After its first start, a migrated node checks that the cluster serves what Kafka's files held.
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { PartitionIndex } from '@gregor/base'
+import { partitionFor } from '@gregor/coordinator'
+import { decodeMetadataBatch, encodeMetadataBatch, type MetadataRecord } from '@gregor/metadata'
+import * as internal from '../../packages/migrate/test/support/kafka-coordinators.ts'
+import { writeKafkaFolder } from '../../packages/migrate/test/support/kafka-folder.ts'
+import * as kafka from '../../packages/migrate/test/support/kafka-records.ts'
+import { loneNode, writeProperties } from '../support/lone-node.ts'
+import { type Program, startProgram } from '../support/program.ts'
+import { run } from '../support/run.ts'
+import { until } from '../support/until.ts'
+
+const gregor = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
+const timeoutMs = 240_000
+const groups = internal.manyNames('group', 300)
+const modern = internal.manyNames('modern', 100)
+const ids = internal.manyNames('payer', 200)
+const isMisplaced = (key: string): boolean => partitionFor(key, 51) !== partitionFor(key, 50)
+let folder: string
+let file: string
+let node: Program | undefined
+
+const migrate = (...flags: string[]) =>
+  run(process.execPath, [gregor, 'migrate', '--from', file, ...flags], { timeoutMs })
+const built = (...path: string[]): string => join(folder, 'data-gregor', ...path)
+
+/** Starts the node, and resolves with its log when the check has ended. */
+async function logOfStart(settings: Record<string, string> = {}): Promise<string> {
+  await node?.kill()
+  await writeProperties(folder, { ...(await loneNode(folder)), ...settings })
+  const { lines, errors } = (node = startProgram(process.execPath, [gregor, 'server', file]))
+  const hasEnded = (): boolean => lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
+  await until('the check ends', hasEnded, timeoutMs / 2).catch((error: Error) => {
+    throw new Error([error.message, ...lines.slice(-20), ...errors].join('\n'))
+  })
+  return lines.join('\n')
+}
+
+async function changeMetadata(change: (record: MetadataRecord) => MetadataRecord[]): Promise<void> {
+  const records = decodeMetadataBatch(await readFile(built('from-kafka.metadata')))
+  await writeFile(built('from-kafka.metadata'), encodeMetadataBatch(records.flatMap(change)))
+}
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
+  file = await writeProperties(folder, await loneNode(folder))
+  const metadata = [
+    kafka.broker(1),
+    kafka.topic('t'),
+    kafka.partition('t', [1]),
+    kafka.acl('alice'),
+    ...internal.internalTopicRecords(internal.OFFSETS, internal.TRANSACTIONS)
+  ]
+  await writeKafkaFolder(join(folder, 'data'), { metadata, logs: { t: { segments: [['a', 'b']] } } })
+  await internal.writeInternalTopics(join(folder, 'data'), [
+    ...groups.map((group, index) => internal.offset(group, index)),
+    ...modern.flatMap((group) => internal.consumerGroup(group)),
+    ...ids.map((id, index) => internal.transaction(id, index, index < 20 ? 'Ongoing' : 'Empty'))
+  ])
+  expect(await migrate()).toMatchObject({ code: 0, stdout: expect.stringContaining('400 groups') })
+}, timeoutMs)
+
+afterEach(async () => {
+  await node?.kill()
+  await rm(folder, { recursive: true, force: true })
+})
+
+test(
+  'passes and prints the counts, although members time out meanwhile',
+  async () => {
+    const log = await logOfStart({
+      'group.consumer.session.timeout.ms': '2',
+      'group.consumer.min.session.timeout.ms': '1',
+      'group.consumer.heartbeat.interval.ms': '1',
+      'group.consumer.min.heartbeat.interval.ms': '1'
+    })
+    const passed =
+      /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL\.(?: Another (\d+) changed)?/
+    expect(log).toMatch(passed)
+    const { code, stdout } = await migrate()
+    // The check may reach a member before or after its session ends.
+    const [, served, changed = 0] = passed.exec(stdout)!
+    expect([code, Number(served) + Number(changed)]).toEqual([0, modern.length])
+  },
+  timeoutMs
+)
+
+test(
+  'fails and names each group, member, transaction, ACL and log that is not served',
+  async () => {
+    // A lost ACL, and keys that are looked up in the wrong partition because the internal topics have 51.
+    await changeMetadata((record) => {
+      if (record.type === 'acl') return []
+      const isLast = record.type === 'partition' && record.partition === 49
+      return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
+    })
+    // A member whose record is skipped, and a log that was longer in Kafka.
+    const skipped = modern.find((group) => !isMisplaced(group))!
+    const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
+    const bytes = await readFile(segment)
+    const unreadable = (baseOffset: number): Buffer => internal.consumerGroup(skipped, 9)[0]!.batch(baseOffset)
+    const batchStart = bytes.indexOf(internal.keyOf(5, skipped, 'm')) - 66
+    unreadable(Number(bytes.readBigInt64BE(batchStart))).copy(bytes, batchStart)
+    await writeFile(segment, bytes)
+    const inventory = await readFile(built('from-kafka.inventory.json'), 'utf8')
+    await writeFile(built('from-kafka.inventory.json'), inventory.replace(/("topic":"t".*?"endOffset":)2/, '$13'))
+
+    expect(await logOfStart()).toMatch(/"level":50.*The ACL .*User:alice.* is missing[^]*"level":50.*check FAILED/)
+    const { code, stdout } = await migrate('--json')
+    const { verdict, mismatches } = JSON.parse(stdout).check as { verdict: string; mismatches: string[] }
+    expect([code, verdict]).toEqual([1, 'failed'])
+    const text = mismatches.join('\n')
+    expect(text).toContain(`member m of group ${skipped} (protocol consumer), but Gregor serves nothing`)
+    expect(text).toContain("t-0 ends at offset 3 in Kafka's files, but at 2 on broker 1")
+    const lost = [...groups, ...ids].filter(isMisplaced)
+    expect(lost.length).toBeGreaterThan(400)
+    expect([...groups, ...ids].filter((name) => text.includes(` ${name} `))).toEqual(lost)
+  },
+  timeoutMs
+)
