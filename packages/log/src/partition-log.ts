@@ -74,6 +74,8 @@ export interface LogHost {
   /** Resolves when it is durable that the log is compacted up to `offset`. */
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void>
   removeLater(paths: readonly string[], delayMs: number): void
+  /** To be called when records were removed from the files of the log with this folder name. */
+  noteErased(name: string): void
   noteFlush(durationMs: number): void
   /** To be called when damage was found. */
   noteDamage(): void
@@ -488,6 +490,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     // Without room it ends, and the next one goes on.
     await this.#files.exclusively(work, { repeatable: true }).catch(() => undefined)
     if (activeSegment(this.#state) !== active) this.#host.noteCleanable(this)
+    if (bytes > 0) this.#noteErased()
     return bytes
   }
 
@@ -505,10 +508,15 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   #createCompaction(cleanedOffset: Offset): LogCompaction {
     const log: CompactedLog = {
       saveCleanedOffset: (offset) => this.#saveCleanedOffset(offset),
-      exclusively: (work) => this.#files.exclusively(work),
+      // Compaction needs the files to itself only to replace segments.
+      exclusively: (work) => this.#files.exclusively(work).then(() => this.#noteErased()),
       verify: () => this.#files.verify({ from: Offset(0), segments: Infinity })
     }
     return new LogCompaction(this.#state, this.#services, log, cleanedOffset)
+  }
+
+  #noteErased(): void {
+    this.#host.noteErased(basename(this.#state.folder))
   }
 
   get isJournalable(): boolean {

@@ -52,6 +52,8 @@ const WRITERS_BEHIND = 2
  */
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
+/** The journal is purged this long after records were erased. Each purge syncs all logs in it, so erasures share one. */
+const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
 export interface LogDirContext extends UpkeepContext {
@@ -106,6 +108,7 @@ export class LogDir implements LogHost {
   readonly #context: LogDirContext
   readonly #background: BackgroundWork
   readonly #checkpoints: LogDirCheckpoints
+  #awaitsPurge = false
   /** Partitions that were found at the start and have not been opened since. */
   readonly #unopened: Map<string, string | undefined>
   /** Those whose folders do not name their topic. */
@@ -353,6 +356,7 @@ export class LogDir implements LogHost {
     // What follows may need the room.
     if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeFolder(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
+    this.noteErased(name)
     // Only now: if the rename fails, the log must still count as present.
     this.#logs.delete(name)
     this.#forgetUnopened(name)
@@ -481,6 +485,15 @@ export class LogDir implements LogHost {
       await removeJournal(fileSystem, this.path)
       await fileSystem.replaceFile(join(this.path, CLEAN_SHUTDOWN_FILE), formatCleanShutdown(brokerEpoch))
     } else logger.warn({ folder: this.path, unchecked, failed }, 'not marked as cleanly shut down')
+  }
+
+  noteErased(name: string): void {
+    if (this.#awaitsPurge || !this.journal.mayHold(name)) return
+    this.#awaitsPurge = true
+    this.#background.runAfter(PURGE_DELAY_MS, async () => {
+      this.#awaitsPurge = false
+      this.journal.purge()
+    })
   }
 
   saveCheckpoints(): Promise<void> {

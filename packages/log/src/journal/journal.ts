@@ -68,6 +68,11 @@ export class Journal {
   #sequence = 0
   /** A released file is kept, to be overwritten by the next one. */
   #hasSpare = false
+  /** Logs whose batches may be in a file, also in a voided entry or in an old block of a reused file. */
+  #written = new Set<string>()
+  #isPurgeDue = false
+  /** The last write failed. The next block must overwrite it, since it has the same sequence. */
+  #hasFailedBlock = false
   #failure: Error | undefined
   #closed = false
 
@@ -101,6 +106,16 @@ export class Journal {
     this.#file?.logs.delete(log.name)
   }
 
+  mayHold(name: string): boolean {
+    return this.#written.has(name)
+  }
+
+  /** Removes all present files once their data is durable elsewhere, so that erased records do not survive in them. */
+  purge(): void {
+    this.#isPurgeDue = true
+    this.#running ??= this.#run()
+  }
+
   /** Closes the journal. Its files stay. */
   async close(): Promise<void> {
     this.#closed = true
@@ -117,14 +132,31 @@ export class Journal {
       const group = takeBlock(this.#waiting)
       try {
         await this.#commit(group.map(({ entry }) => entry))
+        this.#hasFailedBlock = false
         for (const { done } of group) done()
       } catch (error) {
-        // The next block takes the place of this one.
+        this.#hasFailedBlock = true
         if (passingCode(error) !== undefined) for (const { failed } of group) failed(asError(error))
         else this.#fail(asError(error), group)
       }
+      this.#beginPurge()
     }
+    this.#beginPurge()
     this.#running = undefined
+  }
+
+  /** Only between two blocks, and when no earlier file is being released. */
+  #beginPurge(): void {
+    const file = this.#file
+    if (!this.#isPurgeDue || this.#full !== undefined || this.#failure !== undefined || this.#closed) return
+    if (this.#hasFailedBlock) return
+    this.#isPurgeDue = false
+    if (file === undefined) return
+    this.#full = file
+    this.#file = undefined
+    this.#hasSpare = false
+    this.#written = new Set()
+    this.#checkpoint = this.#settle(file, { keepsSpare: false })
   }
 
   #fail(error: Error, group: readonly Waiting[]): void {
@@ -137,7 +169,8 @@ export class Journal {
     const sequence = this.#sequence + 1
     const file = await this.#fileFor(sequence)
     const chunks = encodeBlock(sequence, entries)
-    for (const { kind, name } of entries) if (kind === 'data') file.logs.add(name)
+    for (const { kind, name } of entries)
+      if (kind === 'data') for (const names of [file.logs, this.#written]) names.add(name)
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
     const end = file.sizeBytes + bytes
     const growth = this.#growthBehind(file, end)
@@ -170,13 +203,13 @@ export class Journal {
     this.#file = { path, handle, logs: new Set(), sizeBytes: 0, preparedBytes: await handle.size() }
     if (current !== undefined) {
       this.#full = current
-      this.#checkpoint = this.#settle(current)
+      this.#checkpoint = this.#settle(current, { keepsSpare: true })
     }
     return this.#file
   }
 
   /** Releases a full file once its data is durable elsewhere. It stays when a log cannot be synced. */
-  async #settle(file: JournalFile): Promise<void> {
+  async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
     const { fileSystem, folder, logger, repeat, settle } = this.#options
     try {
       await file.handle.close()
@@ -186,10 +219,12 @@ export class Journal {
       })
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(folder, JOURNAL_SPARE_FILE)))
+      if (!keepsSpare) await fileSystem.remove(join(folder, JOURNAL_SPARE_FILE))
       // Only now: until the file is durably gone, the logs in it must still be voided.
       await fileSystem.syncFolder(folder)
-      this.#hasSpare = true
+      this.#hasSpare = keepsSpare
       this.#full = undefined
+      if (this.#isPurgeDue) this.purge()
     } catch (error) {
       logger.error(
         { path: file.path, error },
