@@ -222,6 +222,8 @@ export interface LedLog {
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
+  /** The age at which retention may delete a record; Infinity = never. */
+  readonly retentionMs: number
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
   watch(watcher: LogWatcher): void

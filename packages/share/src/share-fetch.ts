@@ -1,4 +1,5 @@
 import { type Clock, nextTurn, type Scheduler } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
 import type { FetchRoom } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
 import type { Delivered } from './core/deliver.ts'
@@ -73,6 +74,7 @@ export class ShareFetch implements Waiter {
       session.onClosed.delete(gone)
       for (const partition of this.#entries.keys()) partition.wakeNext()
     }
+    await this.#dropUnsaved()
     return { delivered: this.#delivered, refused: this.#refused }
   }
 
@@ -97,6 +99,16 @@ export class ShareFetch implements Waiter {
       if (this.#delivery.records > 0 || this.#refused.size > 0) return
       if (isLast && !(now.monotonicMs < loadedByMs && this.#hasMore())) return
       await this.#wait(untilMs)
+    }
+  }
+
+  /** With order by key, the next leader must know of every record that a member gets. */
+  async #dropUnsaved(): Promise<void> {
+    for (const [partition, { saved }] of this.#delivered) {
+      if (saved === undefined || (await saved)) continue
+      this.#delivered.delete(partition)
+      const errorMessage = 'The partition has another leader, or the offsets of the group were changed'
+      this.#refused.set(this.#entries.get(partition)!, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
     }
   }
 

@@ -5,6 +5,7 @@ import { finalizedLevel, type MetadataDelta, shareGroupsAreOff, shareVersion } f
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { LedLog } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
+import { nowOf } from './core/now.ts'
 import type { GroupRules } from './core/rules.ts'
 import { ShareMeters } from './metrics/share-meters.ts'
 import type { SharePorts } from './ports.ts'
@@ -104,6 +105,11 @@ export class SharePartitionManager implements ShareReports {
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
+    // Once the logs have their new configs: a shorter retention must not delete scheduled records before they are copied.
+    this.ports.scheduler.defer(() => {
+      for (const { partitions } of this.#groups.values())
+        for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))
+    })
   }
 
   #dropAll(refusal: Refusal): void {

@@ -1,18 +1,19 @@
-import { err, type LeaderEpoch, ok, type Result, type Timer } from '@gregor/base'
+import { err, type LeaderEpoch, nextTurn, ok, type Result, type Timer } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
 import type { FetchRoom, LedLog, LogWatcher } from '@gregor/replication'
 import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/acknowledgements.ts'
-import { deliver, type Delivered, fetchOffsetOf } from './core/deliver.ts'
+import { admitRead, deliver, type Delivered, fetchOffsetOf, stallOf } from './core/deliver.ts'
 import type { Delivery } from './core/delivery.ts'
 import { type Now, nowOf } from './core/now.ts'
-import { type GroupRules, readsCommitted } from './core/rules.ts'
+import { type GroupRules, ordersByKey, readsCommitted } from './core/rules.ts'
 import { notHeld, ShareState } from './core/share-state.ts'
 import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts'
 import type { QueueMeters } from './metrics/queue-meters.ts'
 import { Pauses } from './pauses.ts'
 import type { SharePorts } from './ports.ts'
 import { readLog } from './read-log.ts'
+import type { Holder } from './reports.ts'
 import { type Fencing, StatePersister } from './state-persister.ts'
 import type { WindowMemory } from './window-memory.ts'
 
@@ -51,6 +52,11 @@ const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
 
+const stillLoading: Refusal = {
+  errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  errorMessage: 'The leader of the partition is still loading the locks of the group. Try again'
+}
+
 /** What fetches are told; undefined = they read the state anew. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
@@ -81,6 +87,7 @@ export class SharePartition implements LogWatcher {
   /** Sessions that have joined since the coordinator last confirmed the state. */
   #unconfirmed = 0
   #isReading = false
+  #isInheriting = false
   #bytesPerRecord = 256
   #ranges = 0
   #timer: { readonly timer: Timer; readonly atMs: number } | undefined
@@ -165,8 +172,15 @@ export class SharePartition implements LogWatcher {
     if (state === undefined || this.closed !== undefined) return
     state.rules = this.#options.rules()
     const { logStartOffset } = this.log
+    state.setRetention(this.log.retentionMs)
     if (state.idleMs(now) > 0 && logStartOffset <= state.logStartOffset) return
-    state.advance(now, logStartOffset)
+    const records = state.advance(now, logStartOffset)
+    if (records > 0) {
+      this.#options.ports.logger.warn(
+        { group: this.key.groupId, topic: this.topic, partition: this.key.partition, records, logStartOffset },
+        'records were deleted before a share group was done with them. Unless that was intended, raise retention.ms or retention.bytes of the topic'
+      )
+    }
     this.#changed()
   }
 
@@ -200,17 +214,32 @@ export class SharePartition implements LogWatcher {
     const read = { fetchOffset, records, aborted }
     deliver(state, read, { delivery, delivered, now, lacksMemory: this.lacksMemory })
     this.#bytesPerRecord = batchBytesOf(records) / Math.max(1, recordCountOf(records))
+    if (delivery.records > before && ordersByKey(state.rules)) delivered.saved = this.#saveDelivery(state)
     this.#changed()
     return ok(delivery.records > before || this.fetchOffset !== fetchOffset)
   }
 
+  /**
+   * Resolves with false when the next leader may not know of the delivery. While this broker leads and only the coordinator is
+   * unavailable, the records are delivered and the write is repeated: withholding them would use up their tries.
+   */
+  async #saveDelivery(state: ShareState): Promise<boolean> {
+    const refusal = await this.persister.saved(state)
+    return refusal === undefined || (refusal.errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE && !this.closed)
+  }
+
   /** Resolves when they are saved. */
-  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<Refusal | undefined> {
+  acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[]): Promise<Refusal | undefined> {
     const now = nowOf(this.#options.ports.clock)
     this.advance(now)
     const { state } = this
-    if (state === undefined) return Promise.resolve(notHeld(acknowledgements[0]!.firstOffset))
-    const refusal = state.acknowledge(memberId, acknowledgements, now)
+    if (state === undefined)
+      return Promise.resolve(
+        ordersByKey(this.#options.rules()) ? stillLoading : notHeld(acknowledgements[0]!.firstOffset)
+      )
+    if (this.#isInheriting && state.mayInheritLocks(now, acknowledgements.at(-1)!.lastOffset))
+      return Promise.resolve(stillLoading)
+    const refusal = state.acknowledge(holder, acknowledgements, now)
     if (refusal !== undefined) return Promise.resolve(refusal)
     this.meters.acknowledged(acknowledgements)
     const onlyRenews = acknowledgements.every(({ type }) => type === AcknowledgeType.renew)
@@ -261,7 +290,7 @@ export class SharePartition implements LogWatcher {
     const beganMs = ports.clock.monotonicMs()
     const loaded = await this.persister.load(rules)
     if (loaded === undefined || this.closed !== undefined) return
-    const state = new ShareState({ ...loaded, rules: rules(), observer: meters })
+    const state = new ShareState({ ...loaded, rules: rules(), observer: meters, now: nowOf(ports.clock) })
     // If the next leader had to choose the start again, `latest` would skip what is written in between.
     while (state.needsSave && this.closed === undefined) await this.persister.saved(state)
     if (this.closed !== undefined) return
@@ -277,6 +306,27 @@ export class SharePartition implements LogWatcher {
     this.advance(nowOf(ports.clock))
     this.#changed()
     this.#wakeAll()
+    await this.#inheritLocks(state)
+  }
+
+  /** Reads the records that workers may hold from an earlier leader. They renew their locks without fetching. */
+  async #inheritLocks(state: ShareState): Promise<void> {
+    const { replicas, clock } = this.#options.ports
+    this.#isInheriting = true
+    let failures = 0
+    while (state.mayInheritLocks(nowOf(clock)) && stallOf(state, this.lacksMemory) === undefined) {
+      const fetchOffset = state.position.offset
+      const wanted = { fetchOffset, maxBytes: READ_BYTES.max, readCommitted: readsCommitted(state.rules) }
+      const { records, aborted } = await readLog(replicas, this.key, wanted)
+      this.advance(nowOf(clock))
+      if (this.closed !== undefined) return
+      admitRead(state, { fetchOffset, records, aborted }, { now: nowOf(clock), lacksMemory: this.lacksMemory })
+      this.#changed()
+      // A new leader does not know at once what is committed.
+      if (state.position.offset > fetchOffset) await nextTurn(this.#options.ports)
+      else if (!(await this.#pauses.after(++failures))) return
+    }
+    this.#isInheriting = false
   }
 
   async #confirm(): Promise<void> {
@@ -318,7 +368,8 @@ export class SharePartition implements LogWatcher {
   #closeWhenIdle(): void {
     this.#idleTimer = this.#options.ports.scheduler.after(IDLE_MS, () => {
       const { acquired = 0, backoff = 0, archiving = 0 } = this.state?.window.counts ?? {}
-      if (this.persister.isSaving || acquired + backoff + archiving > 0) this.#closeWhenIdle()
+      const awaitsLoss = (this.state?.retention.nextWallMs ?? Infinity) < Infinity
+      if (this.persister.isSaving || awaitsLoss || acquired + backoff + archiving > 0) this.#closeWhenIdle()
       else this.close(undefined)
     })
   }

@@ -1,9 +1,12 @@
 import { err, type LeaderEpoch, ok, type Result } from '@gregor/base'
+import type { SharePartitionKey } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'
 import { type AcknowledgementBatch, invalid, readAcknowledgements, type Refusal } from './core/acknowledgements.ts'
 import type { AcquiredRange } from './core/delivery.ts'
+import { ordersByKey } from './core/rules.ts'
 import { notHeld } from './core/share-state.ts'
 import { type FetchLimits, ShareFetch } from './share-fetch.ts'
+import type { SharePartition } from './share-partition.ts'
 import { refusalWhileOff, type SharePartitionManager } from './share-partition-manager.ts'
 import { nameOf, type ShareSession, type TopicPartition } from './share-session.ts'
 import { type Member, SessionEpoch } from './share-sessions.ts'
@@ -132,7 +135,7 @@ async function acknowledgeAll(
     .filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
     .map(async (requested) => {
       const answer = answers.of(requested)
-      const refusal = request.refusalOf(requested) ?? (await acknowledgeOne(manager, request, requested))
+      const refusal = request.refusalOf(requested) ?? (await acknowledgeOne(manager, session, request, requested))
       answer.acknowledgeRefusal ??= refusal
     })
   if (request.epoch === SessionEpoch.final) manager.sessions.close(session)
@@ -141,16 +144,31 @@ async function acknowledgeAll(
 
 function acknowledgeOne(
   manager: SharePartitionManager,
+  session: ShareSession,
   { groupId, holder, isRenewAck }: AcknowledgeRequest,
   { topicId, partition, acknowledgementBatches }: RequestedPartition
 ): Promise<Refusal | undefined> {
   const read = readAcknowledgements(acknowledgementBatches, isRenewAck)
   if (!read.ok) return Promise.resolve(read.error)
   const key = { groupId, topicId, partition }
-  const found = manager.find(key)
-  if (found !== undefined) return found.acknowledge(holder.memberId, read.value)
+  const found = manager.find(key) ?? openForInheritedLocks(manager, key)
+  if (found !== undefined) {
+    // A renewal may take over a lock of an earlier leader, which then ends with this session.
+    if (isRenewAck) session.holding.add(found)
+    return found.acknowledge(holder, read.value)
+  }
   const log = manager.findLog(key)
   return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
+}
+
+/** With order by key, a member may hold a lock of an earlier leader although nobody has fetched from this one. */
+function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
+  const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
+  if (opened?.ok !== true) return undefined
+  // Starts its idle timer.
+  opened.value.join()
+  opened.value.leave()
+  return opened.value
 }
 
 async function fetchAll(

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals'
+import { ConfigResourceType } from '@gregor/config'
 import { CompressionCodec, ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { Leader, type LeaderOptions } from './support/leader.ts'
 
@@ -165,4 +166,90 @@ test('share.version 1 has no dead letters', async () => {
   leader.produce(1)
   await rejectAll(leader)
   expect([leader.letters.length, leader.report().startOffset]).toEqual([0, 1])
+})
+
+const dayMs = 86_400_000
+const messagesOf = ({ letters }: Leader): string[] =>
+  letters.map((letter) => `${fieldOf(letter, 'offset')} ${String(letter.value)}: ${fieldOf(letter, 'message')}`)
+
+test.each(['deliver-at', 'expires-at'])(
+  'a record whose %s cannot be read is a dead letter, and is never delivered',
+  async (name) => {
+    const texts = [
+      'tomorrow',
+      '',
+      '-5',
+      '2033-05-18T03:33:20',
+      '2033-13-01T00:00:00Z',
+      '2000000000',
+      '1e12',
+      '9'.repeat(50)
+    ]
+    const leader = withDeadLetters({ configs: { ...copying, 'share.ordering': 'key' } })
+    leader.produce([...texts.map((text) => ({ key: 'k', headers: { [name]: text } })), { key: 'k' }])
+    expect(await leader.worker().take()).toBe(String(texts.length))
+    await leader.pass()
+    expect(messagesOf(leader)).toEqual(
+      texts.map((_, offset) => `${offset} job: Offset has a deliver-at or expires-at header that cannot be read.`)
+    )
+    expect(leader.metric('gregor_share_given_up_records_total workers jobs unreadable-time')).toBe(texts.length)
+  }
+)
+
+/** Jobs that are due in 30 and 6 days, in a topic that keeps records for 7. Their worker has looked once, and left. */
+async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
+  leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
+  const worker = leader.worker()
+  expect(await worker.take()).toBe('')
+  worker.disconnect()
+  return leader
+}
+
+test('a record that is due after its retention becomes a dead letter with a copy an hour before that ends', async () => {
+  const leader = await withDelays()
+  await leader.pass(7 * dayMs - 3_600_001)
+  expect(leader.letters).toEqual([])
+  await leader.pass(1)
+  expect(messagesOf(leader)).toEqual(['0 job: Offset is due later than its topic keeps records.'])
+  expect(await leader.worker('b').take()).toBe('1')
+})
+
+test('a longer retention saves such a record, and a shorter one gives up those that it would delete', async () => {
+  const leader = await withDelays()
+  const retain = async (days: number): Promise<void> => {
+    leader.log.retentionMs = days * dayMs
+    leader.configure({ 'retention.ms': days * dayMs }, ConfigResourceType.topic, 'jobs')
+    await leader.pass()
+  }
+  await retain(31)
+  await leader.worker('b').take()
+  await leader.pass(8 * dayMs)
+  expect(leader.letters).toEqual([])
+  await retain(1)
+  expect(messagesOf(leader)).toEqual(['0 job: Offset is due later than its topic keeps records.'])
+})
+
+test('all records that are deleted before they are done are counted, and scheduled ones get a letter', async () => {
+  const leader = await withDelays()
+  leader.produce(3)
+  const worker = leader.worker('b')
+  await worker.take()
+  await worker.settle('accept', '3')
+  leader.produce(10)
+  leader.log.startOffset = 14
+  expect(await worker.take()).toBe('14')
+  await leader.pass()
+  expect(messagesOf(leader)).toEqual(
+    [0, 1].map((at) => `${at} null: Offset was deleted from its topic before it was due.`)
+  )
+  expect(leader.metric('gregor_share_given_up_records_total workers jobs deleted')).toBe(13)
+  expect(leader.states.of(leader.key).startOffset).toBe(14)
+})
+
+test('a new leader counts the records that were deleted while no leader had loaded the group', async () => {
+  const leader = await withDelays(new Leader())
+  leader.log.changeLeader()
+  leader.log.startOffset = 2
+  await leader.worker('b').take()
+  expect(leader.metric('gregor_share_given_up_records_total workers jobs deleted')).toBe(2)
 })

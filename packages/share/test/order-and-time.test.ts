@@ -58,9 +58,79 @@ describe('order by key', () => {
     await worker.take()
     await worker.settle('accept', '1')
     leader.log.changeLeader()
-    expect(await worker.take()).toBe('0 3')
+    expect(await worker.take()).toBe('3')
     leader.log.startOffset = 3
     expect(await worker.take()).toBe('4')
+  })
+
+  /** Worker a holds the first records of two keys and one without a key when the leader changes. */
+  async function afterLeaderChange() {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('ab-ab'))
+    const [a, b] = [leader.worker('a'), leader.worker('b')]
+    expect(await a.take()).toBe('0-2')
+    leader.log.changeLeader()
+    return { leader, a, b }
+  }
+
+  test('a new leader keeps records locked for their worker, which can renew and accept them', async () => {
+    const { leader, a, b } = await afterLeaderChange()
+    expect(await a.settle('renew', '0')).toBe('COORDINATOR_LOAD_IN_PROGRESS')
+    await leader.pass()
+    expect([await a.settle('renew', '0'), await a.settle('accept', '1')]).toEqual(['NONE', 'NONE'])
+    expect(await b.take()).toBe('2 4')
+    expect(await b.settle('accept', '0')).toBe('INVALID_RECORD_STATE')
+    await b.settle('accept', '2 4')
+    for (let renewals = 0; renewals < 5; renewals++) {
+      await leader.pass(20_000)
+      expect([await a.settle('renew', '0'), await b.take()]).toEqual(['NONE', ''])
+    }
+    a.disconnect()
+    await leader.pass()
+    expect(await b.take()).toBe('0#2')
+  })
+
+  test('a lock of an earlier leader that nobody takes over lasts one lock duration, also across another change', async () => {
+    const { leader, b } = await afterLeaderChange()
+    await b.settle('accept', await b.take())
+    await leader.pass(20_000)
+    leader.log.changeLeader()
+    expect(await b.take()).toBe('')
+    await leader.pass(29_999)
+    expect(await b.take()).toBe('')
+    await leader.pass(1)
+    expect(await b.take()).toBe('0-1#2')
+  })
+
+  test('a member gets a record only after its delivery is saved, and not if the leader is replaced before', async () => {
+    const leader = new Leader({ configs: byKey })
+    const [a, b] = [leader.worker('a'), leader.worker('b')]
+    await Promise.all([a.take(), b.take()])
+    leader.states.held = []
+    leader.produce(keyed('ab'))
+    const got: string[] = []
+    for (const worker of [a, b]) {
+      void worker.take({ maxRecords: 1, isExact: true }).then((taken) => got.push(`${worker.memberId}:${taken}`))
+      await leader.pass()
+    }
+    expect(got).toEqual([])
+    leader.log.changeLeader()
+    leader.states.release()
+    await leader.pass()
+    expect(got.toSorted()).toEqual(['a:0', 'b:'])
+  })
+
+  test('a record of an HTTP worker stays locked when the broker that serves the worker stops', async () => {
+    const leader = new Leader({ configs: byKey })
+    leader.produce(keyed('a-a'))
+    const [viaHttp, other] = [leader.worker('a'), leader.worker('b')]
+    await viaHttp.take({ request: { holder: { memberId: 'a', clientId: 'http-via-broker-2', host: '::1' } } })
+    viaHttp.disconnect()
+    await leader.pass()
+    await other.settle('accept', await other.take())
+    expect(leader.report().record).toMatchObject({ offset: 0, state: 'acquired' })
+    await leader.pass(30_000)
+    expect(await other.take()).toBe('0#2')
   })
 
   test('records of a batch that cannot be read come one by one, between all others', async () => {
@@ -138,20 +208,15 @@ describe('deliver-at and expires-at', () => {
     }
   )
 
-  test.each([
-    ['2033-05-18T03:33:20Z', ''],
-    ['2033-05-18T05:33:20.5+02:00', ''],
-    [' 2000000000000 ', ''],
-    ['2000000000000.25', ''],
-    ['2033-05-18T03:33:20', '0'],
-    ['tomorrow', '0'],
-    ['', '0'],
-    ['-5', '0']
-  ])('deliver-at %j', async (text, expected) => {
-    const leader = new Leader()
-    leader.produce([{ headers: { 'deliver-at': text } }])
-    expect(await leader.worker().take()).toBe(expected)
-  })
+  test.each(['2033-05-18T03:33:20Z', '2033-05-18T05:33:20.5+02:00', ' 2000000000000 ', '2000000000000.25'])(
+    'deliver-at %j holds the record back',
+    async (text) => {
+      const leader = new Leader()
+      leader.produce([{ headers: { 'deliver-at': text } }])
+      expect(await leader.worker().take()).toBe('')
+      expect(leader.report().record.state).toBe('scheduled')
+    }
+  )
 
   test('share.time.headers.enable: without it, and without the header, a batch stays one range', async () => {
     const leader = new Leader({ configs: { 'share.time.headers.enable': false } })

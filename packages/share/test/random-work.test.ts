@@ -87,6 +87,13 @@ class Model {
     } else if ('disconnect' in next) {
       for (const record of this.#heldBy(workers[next.disconnect])) record.lock = undefined
       workers[next.disconnect]!.disconnect()
+    } else if ('changeLeader' in next && this.#isOrdered) {
+      leader.log.changeLeader()
+      const held = records.filter(({ lock }) => lock !== undefined)
+      // The first request makes the new leader load the group. Then all workers take their locks over.
+      await held[0]?.lock!.worker.settle('renew', String(records.indexOf(held[0])))
+      await this.pass(0)
+      for (const record of held) await this.settle(record, 'renew')
     } else if ('changeLeader' in next) {
       for (const record of records.filter(({ lock }) => lock !== undefined))
         Object.assign(record, { lock: undefined, uncounted: record.uncounted + 1 })

@@ -8,6 +8,7 @@ import { asError } from '@gregor/base'
 import { isJobVariable } from '../commands/queue/job-variables.ts'
 import type { Ending, JobInput, Program } from '../commands/queue/program.ts'
 import { CommandError } from '../faults.ts'
+import { JobGuard } from './job-guard.ts'
 import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
@@ -23,6 +24,8 @@ export async function openProgram(
   // Windows finds programs by other rules.
   if (hasGroups) await checkProgram(name)
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
+  // Windows ends the children of a process with it.
+  const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
   const start = ({ variables }: JobInput): ChildProcess =>
     spawn(name, args, {
       env: { ...inherited, ...variables },
@@ -33,12 +36,18 @@ export async function openProgram(
     name,
     async run(job) {
       try {
-        return await follow(start(job), job)
+        const child = start(job)
+        guard?.watch(child)
+        return await follow(child, job)
       } catch (error) {
         return { kind: 'not-started', why: asError(error).message }
       }
     }
   }
+}
+
+function warnOfOrphans({ message }: Error): void {
+  process.stderr.write(`if this worker is killed, its commands will keep running: cannot start /bin/sh (${message})\n`)
 }
 
 async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Promise<Ending> {

@@ -14,6 +14,10 @@ export function ledLogOf({ partition, leader, log }: Led): LedLog {
     get logEndOffset() {
       return log.logEndOffset
     },
+    get retentionMs() {
+      const { 'cleanup.policy': policy, 'retention.ms': retentionMs } = log.config
+      return policy.includes('delete') && retentionMs >= 0 ? retentionMs : Infinity
+    },
     readableEnd: (readCommitted) => readableEnd(log, readCommitted),
     bytesBetween: (from, to) => log.bytesBetween(Offset(Math.max(from, log.logStartOffset)), Offset(to)),
     watch: (watcher) => partition.watch(watcher),

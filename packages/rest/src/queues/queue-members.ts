@@ -1,12 +1,16 @@
 import { ShareConsumer } from '@gregor/cli/client/share/share-consumer'
 import { beginAtEarliest } from '@gregor/cli/commands/queue/begin'
 import type { Caller, HttpNode, Part } from '@gregor/http'
+import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 import { decompressedBytesMax, headersMax } from '../reading/cursor.ts'
 import { retrying } from '../waiting.ts'
 import { QueueMember } from './queue-member.ts'
 import { memberKeyBytes } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
+
+/** How long an acknowledgement in a group with order by key waits for a partition's new leader. */
+const newLeaderWaitMs = 3000
 
 const membersMax = 200
 const locksMax = 50_000
@@ -81,11 +85,12 @@ class QueueMembers {
     const { group, topics } = queue
     const key = Buffer.from(node.random.bytes(memberKeyBytes)).toString('hex')
     const remark = (why: string): void => node.logger.warn({ group, why }, 'HTTP workers do not get their records')
-    const session = { ...caller.openSession({ clientId: `http-via-broker-${node.nodeId}` }), remark }
+    const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
     const consumer = new ShareConsumer(session, {
       group,
       topics,
       everyPartition: true,
+      newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? newLeaderWaitMs : 0),
       unpack: { bytesMax: decompressedBytesMax, headersMax }
     })
     const close = (): Promise<void> => {

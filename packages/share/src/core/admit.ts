@@ -24,9 +24,9 @@ export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeade
     fromOffset: state.position.offset,
     recordsMax: RECORDS_MAX
   })
-  if (traits === 'unreadable' && keys) admitUnknownKeys(state, batch.lastOffset, now)
+  if (traits === 'unreadable' && keys) admitUnknownKeys(state, batch, now)
   else if (typeof traits === 'string') admitPlain(state, batch.lastOffset)
-  else admitRecords(state, traits, traits.length < RECORDS_MAX ? batch.lastOffset : undefined, now)
+  else admitRecords(state, traits, batch, now)
   return bytes
 }
 
@@ -39,42 +39,41 @@ function admitPlain({ position, window }: ShareState, upToOffset: number): void 
 }
 
 /** They are delivered one by one, after all earlier records. */
-function admitUnknownKeys(state: ShareState, lastOffset: number, now: Now): void {
+function admitUnknownKeys(state: ShareState, batch: BatchHeader, now: Now): void {
   const { position, window } = state
   if (!window.keys.isEmpty) return
-  for (let left = RECORDS_MAX; left > 0 && position.offset <= lastOffset; left--) {
+  for (let left = RECORDS_MAX; left > 0 && position.offset <= batch.lastOffset; left--) {
     const traits = { offset: position.offset, key: UNKNOWN_KEY, deliverWallMs: undefined, expiresWallMs: undefined }
-    admitRecord(state, traits, now)
+    admitRecord(state, traits, batch, now)
   }
 }
 
-/** `batchEnd`: the last offset of the batch, if these are its last records. */
-function admitRecords(
-  state: ShareState,
-  records: readonly RecordTraits[],
-  batchEnd: number | undefined,
-  now: Now
-): void {
+function admitRecords(state: ShareState, records: readonly RecordTraits[], batch: BatchHeader, now: Now): void {
   const { position } = state
   const skipTo = (offset: number): void => {
     if (offset > position.offset) state.skip({ firstOffset: position.offset, lastOffset: offset - 1 })
   }
   for (const record of records) {
     skipTo(record.offset)
-    if (record.offset === position.offset) admitRecord(state, record, now)
+    if (record.offset === position.offset) admitRecord(state, record, batch, now)
   }
-  if (batchEnd !== undefined) skipTo(batchEnd + 1)
+  if (records.length < RECORDS_MAX) skipTo(batch.lastOffset + 1)
 }
 
-function admitRecord({ position, window }: ShareState, traits: RecordTraits, now: Now): void {
+function admitRecord(state: ShareState, traits: RecordTraits, batch: BatchHeader, now: Now): void {
+  const { position, window } = state
   const { offset, key, deliverWallMs = 0, expiresWallMs } = traits
   const range = new RecordRange(offset, offset, position.deliveryCount)
   // One that expires before it is due must stay expired when the clock is set back.
   range.expiresWallMs = deliverWallMs > (expiresWallMs ?? Infinity) ? 0 : expiresWallMs
   position.advance(offset + 1)
+  if (Number.isNaN(deliverWallMs) || Number.isNaN(expiresWallMs)) return state.giveUp(range, 'unreadable-time')
   if (key !== undefined) window.keys.add(range, key)
+  if (state.inheritLock(range, now)) return
   const dueWallMs = Math.min(deliverWallMs, expiresWallMs ?? Infinity)
   if (dueWallMs <= now.wallMs) return window.offer(range)
+  range.writtenWallMs = batch.maxTimestamp >= 0 ? batch.maxTimestamp : now.wallMs
+  if (state.retention.isLost(range, dueWallMs, now.wallMs)) return state.giveUp(range, 'beyond-retention')
   window.move(range, 'scheduled')
   window.scheduled.add(range, dueWallMs)
 }

@@ -12,6 +12,8 @@ export interface Delivered {
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
+  /** Resolves with whether its deliveries are saved, where they have to be. */
+  saved?: Promise<boolean>
   /** Of its last batch; -1 = it has none. */
   lastOffset: number
 }
@@ -53,14 +55,8 @@ export function deliver(
   if ((state.window.available.first?.firstOffset ?? Infinity) < read.fetchOffset) return
   const runs = new BatchRuns(read.records, delivered)
   let inspectedBytes = 0
-  let nextOffset = read.fetchOffset
-  for (const batch of batchesOf(read.records)) {
+  for (const batch of batchesForMembers(state, read)) {
     const isUnread = batch.lastOffset >= state.position.offset
-    const isForMembers = !isControl(batch.attributes) && batch.count > 0 && !isAborted(batch, read)
-    const firstWanted = isForMembers ? batch.baseOffset : batch.lastOffset + 1
-    if (firstWanted > nextOffset) state.skip({ firstOffset: nextOffset, lastOffset: firstWanted - 1 })
-    nextOffset = batch.lastOffset + 1
-    if (!isForMembers) continue
     if (isUnread && stallOf(state, to.lacksMemory) === undefined)
       inspectedBytes += admitBatch(state, read.records, batch, now)
     const before = take.lock.records
@@ -69,6 +65,32 @@ export function deliver(
     if (!goesOn || state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) break
   }
   runs.end()
+}
+
+/** Takes the records of a read into the window, and acquires none. */
+export function admitRead(
+  state: ShareState,
+  read: Read,
+  at: { readonly now: Now; readonly lacksMemory: boolean }
+): void {
+  let inspectedBytes = 0
+  for (const batch of batchesForMembers(state, read)) {
+    if (batch.lastOffset >= state.position.offset && stallOf(state, at.lacksMemory) === undefined)
+      inspectedBytes += admitBatch(state, read.records, batch, at.now)
+    if (state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) return
+  }
+}
+
+/** On its way it skips the offsets that have no record for the group. */
+function* batchesForMembers(state: ShareState, read: Read): Generator<BatchHeader> {
+  let nextOffset = read.fetchOffset
+  for (const batch of batchesOf(read.records)) {
+    const isForMembers = !isControl(batch.attributes) && batch.count > 0 && !isAborted(batch, read)
+    const firstWanted = isForMembers ? batch.baseOffset : batch.lastOffset + 1
+    if (firstWanted > nextOffset) state.skip({ firstOffset: nextOffset, lastOffset: firstWanted - 1 })
+    nextOffset = batch.lastOffset + 1
+    if (isForMembers) yield batch
+  }
 }
 
 function isAborted({ attributes, producerId, baseOffset }: BatchHeader, { aborted }: Read): boolean {

@@ -43,11 +43,11 @@ export class DueHeap<Item> {
   }
 
   /** Looks at all items. */
-  keep(isKept: (item: Item) => boolean): void {
+  keep(isKept: (item: Item, dueMs: number) => boolean): void {
     const [times, items] = [this.#times, this.#items]
     this.#times = []
     this.#items = []
-    for (const [at, item] of items.entries()) if (isKept(item)) this.add(item, times[at]!)
+    for (const [at, item] of items.entries()) if (isKept(item, times[at]!)) this.add(item, times[at]!)
   }
 
   #put(at: number, item: Item, dueMs: number): void {

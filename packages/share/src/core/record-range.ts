@@ -45,6 +45,8 @@ export class RecordRange implements OffsetRange {
   lock: Lock | undefined = undefined
   /** Its `expires-at`. */
   expiresWallMs: number | undefined = undefined
+  /** While it is scheduled: the time from which retention counts its age. */
+  writtenWallMs: number | undefined = undefined
   /** The hash of its key while it has a place in the order of that key. Such a range is one record. */
   key: number | undefined = undefined
   /** See `KeyOrder`. */

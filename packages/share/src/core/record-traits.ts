@@ -6,6 +6,7 @@ import {
   openRecords,
   ProtocolError,
   type Reader,
+  readTimeHeader,
   skimRecord
 } from '@gregor/protocol'
 
@@ -14,6 +15,7 @@ export interface RecordTraits {
   readonly offset: number
   /** The hash of its key; undefined = it has none, or the group does not order by it. */
   readonly key: number | undefined
+  /** Each is NaN when its header cannot be read. */
   readonly deliverWallMs: number | undefined
   readonly expiresWallMs: number | undefined
 }
@@ -35,10 +37,8 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/** Marks a dead letter. The `expires-at` that it has copied is that of its job, and has often passed. */
+/** Marks a dead letter. The times that it has copied are those of its job, and may be why that was given up. */
 const LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
-/** A number of milliseconds, or ISO 8601 with a zone. */
-const TIME_BYTES_MAX = 40
 
 /**
  * The traits of up to `recordsMax` records of a batch, from `fromOffset` on. Unless keys are wanted, records are decoded only where
@@ -70,30 +70,24 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
     const offset = batch.baseOffset + record.offsetDelta
     // The producer chose the difference, and nobody may have checked it.
     if (offset < wanted.fromOffset || offset > batch.lastOffset) continue
-    const expiry = wanted.times ? headerOf(buffer, record, EXPIRES_AT) : undefined
+    const hasTimes = wanted.times && headerOf(buffer, record, LETTER_OFFSET) === undefined
     traits.push({
       offset,
       key: wanted.keys && record.keyBytes >= 0 ? hashOf(buffer, record.keyStart, record.keyBytes) : undefined,
-      deliverWallMs: wanted.times ? timeOf(headerOf(buffer, record, DELIVER_AT)) : undefined,
-      expiresWallMs:
-        expiry !== undefined && headerOf(buffer, record, LETTER_OFFSET) === undefined ? timeOf(expiry) : undefined
+      deliverWallMs: hasTimes ? timeOf(headerOf(buffer, record, DELIVER_AT)) : undefined,
+      expiresWallMs: hasTimes ? timeOf(headerOf(buffer, record, EXPIRES_AT)) : undefined
     })
   }
   return traits
 }
 
-/** When a decoded record is due; undefined = at once. */
-export const deliverAtOf = ({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined =>
-  timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value ?? undefined)
-
-/** Undefined for what is no time: such a header has no effect. */
-function timeOf(header: Buffer | undefined): number | undefined {
-  if (header === undefined || header.length > TIME_BYTES_MAX) return undefined
-  const text = header.toString('latin1').trim()
-  if (/^\d{1,15}(?:\.\d+)?$/.test(text)) return Number(text)
-  const wallMs = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d)$/.test(text) ? Date.parse(text) : Number.NaN
+/** When a decoded record is due; undefined = it names no time that can be read. */
+export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined {
+  const wallMs = timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value ?? undefined)
   return Number.isNaN(wallMs) ? undefined : wallMs
 }
+
+const timeOf = (header: Buffer | undefined): number | undefined => header && readTimeHeader(header)
 
 /** 53 bits, from two multiplicative hashes. Keys with the same hash only wait for each other. */
 function hashOf(bytes: Buffer, start: number, length: number): number {

@@ -78,10 +78,12 @@ export class RecordWindow {
     return part
   }
 
-  /** Forgets the records below an offset, whatever their state. */
-  dropBelow(offset: number): void {
+  /** Forgets the records below an offset, whatever their state, except those that are to become dead letters. Returns their number. */
+  dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
+    const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff
     for (const range of this.open.between(0, offset - 1)) {
+      if (isDead(range)) continue
       if (range.lastOffset < offset) {
         this.move(range, 'done')
         this.endTurn(range)
@@ -90,8 +92,9 @@ export class RecordWindow {
         range.firstOffset = offset
       }
     }
-    if (this.counts.scheduled + this.counts.backoff === waitedForTime) return
-    for (const heap of [this.scheduled, this.backoff]) heap.keep(({ state }) => state !== 'done')
+    if (this.counts.scheduled + this.counts.backoff !== waitedForTime)
+      for (const heap of [this.scheduled, this.backoff]) heap.keep(({ state }) => state !== 'done')
+    return before - this.openRecords
   }
 
   /** Returns the part from `offset` on. */

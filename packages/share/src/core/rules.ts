@@ -10,3 +10,5 @@ export interface GroupRules {
 }
 
 export const readsCommitted = ({ config }: GroupRules): boolean => config['share.isolation.level'] === 'read_committed'
+
+export const ordersByKey = ({ config }: GroupRules): boolean => config['share.ordering'] === 'key'

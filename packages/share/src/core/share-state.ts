@@ -1,17 +1,19 @@
 import { DeliveryState, type SavedState, type StateChange } from '@gregor/coordinator'
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
+import type { Holder } from '../reports.ts'
 import { AcknowledgeType, type Acknowledgement, type Refusal } from './acknowledgements.ts'
 import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import { ReadPosition } from './read-position.ts'
 import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range.ts'
 import { RecordWindow } from './record-window.ts'
+import { RetentionWatch } from './retention-watch.ts'
 import { backoffMs, recordsPerTry } from './retry-rules.ts'
-import type { GroupRules } from './rules.ts'
+import { type GroupRules, ordersByKey } from './rules.ts'
 import { UnsavedChanges } from './unsaved-changes.ts'
 
 /** Why a record is given up. */
-export type Cause = 'rejected' | 'delivery-limit' | 'expired'
+export type Cause = 'rejected' | 'delivery-limit' | 'expired' | 'unreadable-time' | 'beyond-retention' | 'deleted'
 
 export interface DeadRange extends AcquiredRange {
   readonly cause: Cause
@@ -33,15 +35,22 @@ export interface Save {
 /** Ranges that one step offers, so that 100,000 which are due together do not stop the broker. */
 const DUE_RANGES_MAX = 2000
 
+/** Has the locks that an earlier leader may have granted. The saved state does not say to whom. */
+const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
+
 /**
  * The states of the records of one partition in one share group (KIP-932).
  *
  * Only changes that end a lock are saved, and none is ever undone. What follows from such a change waits until it is saved: the
  * next try, the next record of the key, the dead letter. So a new leader has missed one delivery of a record at most.
+ *
+ * With order by key, the start of a delivery is saved too. A new leader keeps such a record locked for one more lock duration, or its
+ * key would continue elsewhere while a worker still runs it. The worker takes the lock over by acknowledging or renewing it.
  */
 export class ShareState {
   rules: GroupRules
   readonly window = new RecordWindow()
+  readonly retention = new RetentionWatch()
   readonly position: ReadPosition
   readonly #observer: ShareObserver
   readonly #causes = new WeakMap<RecordRange, Cause>()
@@ -50,6 +59,8 @@ export class ShareState {
   #logStartOffset = 0
   /** No lock ends earlier. */
   #lockEndMs = Infinity
+  /** When the locks of earlier leaders have ended, and the last record that may have one. */
+  readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
 
   /** `startOffset` is the saved one, or that which was chosen since none is saved. */
   constructor(options: {
@@ -57,12 +68,15 @@ export class ShareState {
     readonly startOffset: number
     readonly rules: GroupRules
     readonly observer: ShareObserver
+    readonly now: Now
   }) {
     const { saved, rules } = options
     this.rules = rules
     this.#observer = options.observer
     this.#savedStartOffset = saved.startOffset
     this.position = new ReadPosition(options.startOffset, saved.stateBatches)
+    const tried = saved.stateBatches.findLast((one) => one.deliveryState === DeliveryState.available)
+    this.#inherited = { endMs: this.#endOfLock(options.now), lastOffset: tried?.lastOffset ?? -1 }
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of saved.stateBatches) {
       if (deliveryState !== DeliveryState.archiving) continue
       this.window.move(new RecordRange(firstOffset, lastOffset, deliveryCount), 'archiving')
@@ -84,33 +98,68 @@ export class ShareState {
 
   // --- time
 
-  /** Ends the locks and waits whose time has come, and forgets what the log has deleted. */
-  advance(now: Now, logStartOffset: number): void {
-    if (logStartOffset > this.#logStartOffset) {
-      this.#logStartOffset = logStartOffset
-      this.window.dropBelow(logStartOffset)
-      this.position.advance(logStartOffset)
-    }
+  /** Ends the locks and waits whose time has come, and forgets what the log has deleted. Returns how many open records that were. */
+  advance(now: Now, logStartOffset: number): number {
+    const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
     this.window.offerDue(now, DUE_RANGES_MAX)
+    if (now.wallMs >= this.retention.nextWallMs) {
+      this.retention.nextWallMs = Infinity
+      const isLost = (range: RecordRange, dueWallMs: number): boolean =>
+        dueWallMs > now.wallMs && this.retention.isLost(range, dueWallMs, now.wallMs)
+      this.#giveUpScheduled('beyond-retention', isLost)
+    }
+    return deleted
+  }
+
+  /** A scheduled record gets a dead letter, without its content. The others are only counted: they may be millions. */
+  #dropBelow(logStartOffset: number): number {
+    const { window, position } = this
+    this.#logStartOffset = logStartOffset
+    const scheduled = this.#giveUpScheduled('deleted', ({ firstOffset }) => firstOffset < logStartOffset)
+    const read = window.dropBelow(logStartOffset, (range) => range.state === 'archiving' || this.#causes.has(range))
+    const passed = (): number => position.offset + position.settledRecords
+    const before = passed()
+    position.advance(logStartOffset)
+    const others = read + passed() - before
+    this.#observer.givenUp('deleted', others)
+    return scheduled + others
+  }
+
+  /** Without a dead-letter topic a scheduled record waits whatever the retention, which may still spare it. */
+  setRetention(retentionMs: number): void {
+    this.retention.setRetention(this.rules.deadLetterTopic === undefined ? Infinity : retentionMs)
+  }
+
+  #giveUpScheduled(cause: Cause, isLost: (range: RecordRange, dueWallMs: number) => boolean): number {
+    const { counts, scheduled } = this.window
+    const before = counts.scheduled
+    scheduled.keep((range, dueWallMs) => {
+      if (isLost(range, dueWallMs)) this.giveUp(range, cause)
+      return range.state === 'scheduled'
+    })
+    return before - counts.scheduled
   }
 
   /** How long `advance` has nothing to do. */
   idleMs({ monotonicMs, wallMs }: Now): number {
     const { backoff, scheduled } = this.window
-    return Math.min(Math.min(this.#lockEndMs, backoff.nextMs) - monotonicMs, scheduled.nextMs - wallMs)
+    return Math.min(
+      Math.min(this.#lockEndMs, backoff.nextMs) - monotonicMs,
+      Math.min(scheduled.nextMs, this.retention.nextWallMs) - wallMs
+    )
   }
 
   #expireLocks({ monotonicMs }: Now): void {
     this.#lockEndMs = Infinity
     for (const range of this.window.acquired.toArray()) {
-      const { endMs } = range.lock!
+      const { endMs, holder } = range.lock!
       if (endMs > monotonicMs) {
         this.#lockEndMs = Math.min(this.#lockEndMs, endMs)
         continue
       }
-      this.#observer.timedOut(sizeOf(range))
-      this.#release(range, 'backoff')
+      if (holder !== UNKNOWN_HOLDER) this.#observer.timedOut(sizeOf(range))
+      this.#release(range, holder === UNKNOWN_HOLDER ? 'offer' : 'backoff')
     }
   }
 
@@ -120,6 +169,24 @@ export class ShareState {
     return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
   }
 
+  /** Whether a record from `offset` on that is not read yet may have a lock of an earlier leader. */
+  mayInheritLocks(now: Now, offset = this.position.offset): boolean {
+    const { endMs, lastOffset } = this.#inherited
+    const isUnread = offset >= this.position.offset && offset <= lastOffset
+    return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
+  }
+
+  /** Locks a record that was just read, if a worker may still have it from an earlier leader. Returns whether it did. */
+  inheritLock(range: RecordRange, now: Now): boolean {
+    const { endMs } = this.#inherited
+    const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
+    if (!isNext || range.deliveryCount === 0 || now.monotonicMs >= endMs) return false
+    this.window.move(range, 'acquired')
+    range.lock = { holder: UNKNOWN_HOLDER, sinceWallMs: now.wallMs, endMs, records: 1 }
+    this.#lockEndMs = Math.min(this.#lockEndMs, endMs)
+    return true
+  }
+
   /** Acquires the available records up to the end of a batch. Returns whether the delivery may go on with the next batch. */
   acquire(lastOffset: number, take: { delivery: Delivery; lock: Lock; acquired: AcquiredRange[] }): boolean {
     const { delivery, lock, acquired } = take
@@ -127,7 +194,7 @@ export class ShareState {
     for (const candidate of this.window.available.between(0, lastOffset)) {
       const isExpired = (candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs
       if (isExpired || candidate.deliveryCount >= limit) {
-        this.#giveUp(candidate, isExpired ? 'expired' : 'delivery-limit')
+        this.giveUp(candidate, isExpired ? 'expired' : 'delivery-limit')
         continue
       }
       const room = Math.min(this.locksLeft, delivery.roomFor(candidate, recordsPerTry(candidate, limit)))
@@ -142,6 +209,7 @@ export class ShareState {
       lock.records += sizeOf(range)
       this.#lockEndMs = Math.min(this.#lockEndMs, lock.endMs)
       if (++range.deliveryCount === limit) this.#observer.lastTry(sizeOf(range))
+      if (range.key !== undefined) this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
       delivery.take(range, acquired)
     }
     return delivery.recordsLeft > 0 && this.locksLeft > 0
@@ -163,13 +231,14 @@ export class ShareState {
   // --- acknowledgements
 
   /** Applies all of them, or none. */
-  acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[], now: Now): Refusal | undefined {
+  acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[], now: Now): Refusal | undefined {
     for (const acknowledgement of acknowledgements) {
-      const refusal = this.#check(memberId, acknowledgement)
+      const refusal = this.#check(holder.memberId, acknowledgement)
       if (refusal !== undefined) return refusal
     }
     for (const acknowledgement of acknowledgements) {
       for (const held of this.window.acquired.between(acknowledgement.firstOffset, acknowledgement.lastOffset)) {
+        if (held.lock!.holder === UNKNOWN_HOLDER) held.lock = { ...held.lock!, holder }
         this.#apply(this.window.carve(held, acknowledgement), acknowledgement.type, now)
       }
     }
@@ -179,7 +248,10 @@ export class ShareState {
   /** The member's session has ended. That says nothing about its records, so they need no pause. */
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
-      if (range.lock!.holder.memberId === memberId) this.#release(range, 'offer')
+      const { holder } = range.lock!
+      // The broker that serves an HTTP worker may have stopped while the worker still runs the job.
+      const mayStillRun = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
+      if (holder.memberId === memberId && !mayStillRun) this.#release(range, 'offer')
     }
   }
 
@@ -193,7 +265,7 @@ export class ShareState {
     let offset = Math.max(firstOffset, this.#logStartOffset)
     while (offset <= lastOffset) {
       const held = this.window.acquired.from(offset)
-      if (held === undefined || held.firstOffset > offset || held.lock!.holder.memberId !== memberId)
+      if (held === undefined || held.firstOffset > offset || !mayAcknowledge(memberId, held.lock!))
         return notHeld(offset)
       offset = held.lastOffset + 1
     }
@@ -204,7 +276,7 @@ export class ShareState {
     if (type === AcknowledgeType.accept) this.#finish(range, DeliveryState.acknowledged)
     else if (type === AcknowledgeType.gap) this.#finish(range, DeliveryState.archived)
     else if (type === AcknowledgeType.release) this.#release(range, 'backoff')
-    else if (type === AcknowledgeType.reject) this.#giveUp(range, 'rejected')
+    else if (type === AcknowledgeType.reject) this.giveUp(range, 'rejected')
     else {
       range.lock = { ...range.lock!, endMs: this.#endOfLock(now) }
       this.#lockEndMs = Math.min(this.#lockEndMs, range.lock.endMs)
@@ -217,13 +289,13 @@ export class ShareState {
 
   #release(range: RecordRange, next: 'offer' | 'backoff'): void {
     if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
-      return this.#giveUp(range, 'delivery-limit')
+      return this.giveUp(range, 'delivery-limit')
     this.window.move(range, 'saving')
     this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
     this.#unsaved.whenSaved(range, next)
   }
 
-  #giveUp(range: RecordRange, cause: Cause): void {
+  giveUp(range: RecordRange, cause: Cause): void {
     this.#observer.givenUp(cause, sizeOf(range))
     if (this.rules.deadLetterTopic === undefined) return this.#finish(range, DeliveryState.archived)
     this.#causes.set(range, cause)
@@ -308,6 +380,9 @@ export class ShareState {
     this.#unsaved.takeBack(changes)
   }
 }
+
+const mayAcknowledge = (memberId: string, { holder }: Lock): boolean =>
+  holder.memberId === memberId || holder === UNKNOWN_HOLDER
 
 export const notHeld = (offset: number): Refusal => ({
   errorCode: ErrorCode.INVALID_RECORD_STATE,

@@ -17,7 +17,10 @@ const PREFIX = '__dlq.errors.'
 const MESSAGES: Readonly<Record<Cause, string>> = {
   rejected: 'Offset rejected by client.',
   'delivery-limit': 'Offset delivery count exceeded the threshold.',
-  expired: 'Offset expired before it was delivered.'
+  expired: 'Offset expired before it was delivered.',
+  'unreadable-time': 'Offset has a deliver-at or expires-at header that cannot be read.',
+  'beyond-retention': 'Offset is due later than its topic keeps records.',
+  deleted: 'Offset was deleted from its topic before it was due.'
 }
 
 /** The dead letter of a record (KIP-1191), with a copy of it if that is given. */

@@ -26,7 +26,8 @@ export async function readCopies(
   const fetchOffset = ranges[0]!.firstOffset
   const read = await readLog(replicas, key, { fetchOffset, maxBytes: BYTES_MAX, readCommitted: false })
   const records = new Map<number, KafkaRecord>()
-  if (read.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return ok({ records, lastOffset: fetchOffset })
+  if (read.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+    return ok({ records, lastOffset: Math.max(fetchOffset, read.logStartOffset - 1) })
   // A new leader does not know at once what is committed, and records from the tier take their time.
   if (read.errorCode !== ErrorCode.NONE || read.records.length === 0) {
     const reason = errorInfo(read.errorCode || ErrorCode.OFFSET_NOT_AVAILABLE).message

@@ -51,7 +51,10 @@ export class QueueMeters implements ShareObserver {
     this.#givenUp = {
       rejected: givenUp('rejected'),
       'delivery-limit': givenUp('delivery-limit'),
-      expired: givenUp('expired')
+      expired: givenUp('expired'),
+      'unreadable-time': givenUp('unreadable-time'),
+      'beyond-retention': givenUp('beyond-retention'),
+      deleted: givenUp('deleted')
     }
     this.#deadLetters = { written: deadLetters('written'), dropped: deadLetters('dropped') }
   }

@@ -78,7 +78,7 @@ export const shareMetrics = defineMetrics({
   givenUp: {
     name: 'gregor_share_given_up_records_total',
     type: 'counter',
-    help: 'Records that a share group has given up: rejected, delivery-limit or expired.',
+    help: 'Records that a share group has given up: rejected, delivery-limit, expired, unreadable-time in a header, a delay beyond-retention, or deleted from the topic before they were done.',
     labels: [...labels, 'cause']
   },
   deadLetters: {

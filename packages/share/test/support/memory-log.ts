@@ -23,6 +23,7 @@ export class MemoryLog {
   readonly topic: string
   batches: Buffer[] = []
   startOffset = 0
+  retentionMs = 604_800_000
   endOffset = 0
   leaderEpoch = 1
   leads = true
@@ -79,7 +80,11 @@ export class MemoryLog {
   led(): ReturnType<Replicas['ledLog']> {
     if (!this.leads) return err(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     const bounds = (): [Offset, Offset] => [Offset(this.startOffset), Offset(this.endOffset)]
+    const retentionMs = (): number => this.retentionMs
     return ok({
+      get retentionMs() {
+        return retentionMs()
+      },
       topic: this.topic,
       leaderEpoch: LeaderEpoch(this.leaderEpoch),
       get logStartOffset() {

@@ -28,7 +28,7 @@ const mutants: readonly Mutant[] = [
   {
     name: 'share-anybody-acknowledges',
     in: 'check',
-    find: 'held.firstOffset > offset || held.lock.holder.memberId !== memberId',
+    find: 'held.firstOffset > offset || !mayAcknowledge(memberId, held.lock)',
     replace: 'held.firstOffset > offset',
     breaks: 'A worker can acknowledge a record that another one holds.',
     violates: ['Q2', 'Q5']

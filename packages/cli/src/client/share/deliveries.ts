@@ -28,6 +28,6 @@ export type Outcome =
   /** `lockMs`: how long a renewed lock lasts. */
   | { readonly status: 'done'; readonly lockMs: number }
   /** The member no longer had the lock, so nothing has changed. */
-  | { readonly status: 'lost'; readonly why: string }
+  | { readonly status: 'lost'; readonly why: string; readonly errorCode?: number | undefined }
   /** It was refused or not answered, and may or may not have taken effect. */
   | { readonly status: 'failed'; readonly why: string; readonly errorCode: number | undefined }

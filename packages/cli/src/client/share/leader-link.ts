@@ -26,7 +26,7 @@ interface Waiting {
 
 type Sendable = Waiting & Acknowledgement
 
-export const lockIsGone: Outcome = {
+export const lockIsGone: Extract<Outcome, { status: 'lost' }> = {
   status: 'lost',
   why: 'it was acknowledged already, or the lock has run out or ended with the connection to the leader'
 }
@@ -42,8 +42,16 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
+/** With these errors another leader, or this one a moment later, may still honor the lock. */
+const movedCodes: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.SHARE_SESSION_NOT_FOUND,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+])
+
 const outcomeOf = (errorCode: number | undefined, why: string): Outcome =>
-  lostCodes.has(errorCode) ? { status: 'lost', why } : { status: 'failed', why, errorCode }
+  lostCodes.has(errorCode) ? { status: 'lost', why, errorCode } : { status: 'failed', why, errorCode }
 
 interface LinkOptions {
   readonly leader: number
@@ -74,9 +82,7 @@ export class LeaderLink {
   fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
     return this.#turn.run(async () => {
       await prepareZstd()
-      const share =
-        this.#openSession() ?? new ShareSession(await this.#session.cluster.separate(this.#leader), this.#member)
-      this.#share = share
+      const share = await this.#connect()
       const { skipped, ...fetched } = this.#read(await share.fetch(partitions, limits), partitions)
       if (skipped.length > 0) await share.acknowledge(skipped)
       return fetched
@@ -91,16 +97,33 @@ export class LeaderLink {
     })
   }
 
+  /** Makes this leader the one that is asked about a lock of an earlier leader. */
+  adopt(lock: number): Promise<void> {
+    return this.#turn.run(async () => {
+      const isOpen = this.#openSession() !== undefined
+      const share = await this.#connect()
+      // Only a fetch opens a session.
+      if (!isOpen) await share.fetch([], { recordsMax: 0, bytesMax: 0, waitMs: 0 })
+      this.#locks.attach(lock, this.#leader)
+    })
+  }
+
   close(): Promise<void> {
     return this.#turn.run(async () => {
       await this.#share?.close()
-      this.#locks.removeAt(this.#leader)
+      this.#locks.detachAt(this.#leader)
     })
+  }
+
+  async #connect(): Promise<ShareSession> {
+    this.#share =
+      this.#openSession() ?? new ShareSession(await this.#session.cluster.separate(this.#leader), this.#member)
+    return this.#share
   }
 
   #openSession(): ShareSession | undefined {
     if (this.#share?.open === true) return this.#share
-    this.#locks.removeAt(this.#leader)
+    this.#locks.detachAt(this.#leader)
     return undefined
   }
 
@@ -127,7 +150,10 @@ export class LeaderLink {
           faults.push(new CommandError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { errorCode }))
         const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
-          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, lockMs)
+          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, {
+            lockMs,
+            isKeyed: record.key !== null
+          })
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
@@ -151,12 +177,13 @@ export class LeaderLink {
     const share = this.#openSession()
     const sent: Sendable[] = []
     for (const one of waiting) {
-      const place = this.#locks.get(one.lock)?.place
-      if (place === undefined) one.resolve(lockIsGone)
-      else sent.push({ ...one, ...place })
+      const known = this.#locks.get(one.lock)
+      if (known?.leader !== this.#leader) one.resolve(lockIsGone)
+      else sent.push({ ...one, ...known.place })
     }
     if (share === undefined || sent.length === 0) return
     const outcomeAt = await ask(share, sent)
+    if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
       // One lock that is gone fails all of its partition, and the answer does not say which.
@@ -174,7 +201,8 @@ export class LeaderLink {
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
     // A group that allows no renewals refuses them like those of a lost lock, so that lock is kept.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
-    if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)
+    if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
+    else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)
     resolve(outcome)
   }
 }

@@ -8,7 +8,11 @@ export interface RecordPlace extends SharePartition {
 
 interface Lock {
   readonly place: RecordPlace
-  readonly leader: number
+  /** Undefined = its leader has been replaced, or cannot be reached. */
+  leader: number | undefined
+  /** Its record has a key. In a group with order by key, the next leader honors such a lock. */
+  readonly isKeyed: boolean
+  readonly lockMs: number
   /** Counted from the leader's answer, so the lock has ended by then at the latest. */
   endMs: number
 }
@@ -34,11 +38,15 @@ export class Locks {
   }
 
   /** Returns the number of the new lock. It replaces an earlier one of the record. */
-  add(place: RecordPlace, leader: number, lockMs: number): number {
+  add(
+    place: RecordPlace,
+    leader: number,
+    { lockMs, isKeyed }: { readonly lockMs: number; readonly isKeyed: boolean }
+  ): number {
     const earlier = this.#byPlace.get(keyOf(place))
     if (earlier !== undefined) this.remove(earlier)
     const lock = ++this.#last
-    this.#locks.set(lock, { place, leader, endMs: this.#clock.monotonicMs() + lockMs })
+    this.#locks.set(lock, { place, leader, isKeyed, lockMs, endMs: this.#clock.monotonicMs() + lockMs })
     this.#byPlace.set(keyOf(place), lock)
     return lock
   }
@@ -52,9 +60,9 @@ export class Locks {
     return false
   }
 
-  renew(lock: number, lockMs: number): void {
+  renew(lock: number, lockMs?: number): void {
     const known = this.#locks.get(lock)
-    if (known !== undefined) known.endMs = this.#clock.monotonicMs() + lockMs
+    if (known !== undefined) known.endMs = this.#clock.monotonicMs() + (lockMs ?? known.lockMs)
   }
 
   remove(lock: number): void {
@@ -64,8 +72,21 @@ export class Locks {
     this.#byPlace.delete(keyOf(known.place))
   }
 
-  removeAt(leader: number): void {
-    for (const [number, lock] of this.#locks) if (lock.leader === leader) this.remove(number)
+  /** The session with a leader has ended. */
+  detachAt(leader: number): void {
+    for (const [number, lock] of this.#locks) if (lock.leader === leader) this.detach(number)
+  }
+
+  /** Keeps the lock only if another leader may honor it. */
+  detach(lock: number): void {
+    const known = this.#locks.get(lock)
+    if (known?.isKeyed === true) known.leader = undefined
+    else this.remove(lock)
+  }
+
+  attach(lock: number, leader: number): void {
+    const known = this.#locks.get(lock)
+    if (known !== undefined) known.leader = leader
   }
 
   removeExpired(): void {

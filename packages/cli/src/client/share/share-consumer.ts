@@ -2,6 +2,8 @@ import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { CommandError } from '../../faults.ts'
 import { Alarm } from '../alarm.ts'
+import { leadersOf } from '../leaders.ts'
+import { partitionText } from '../partitions.ts'
 import type { UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
@@ -13,6 +15,7 @@ import { ShareMember, type ShareSubscription } from './share-member.ts'
 const roundMs = 250
 /** New partitions are noticed after this time at the latest. */
 const routesMs = 10_000
+const newLeaderPauseMs = 100
 const defaultBytesMax = 8 << 20
 /** Shorter interruptions are not reported. */
 const quietMs = 5000
@@ -28,6 +31,8 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 export interface ConsumerOptions extends ShareSubscription {
   /** Fetch from all partitions of these topics, whatever is subscribed or assigned. Leaders allow that. */
   readonly everyPartition?: boolean
+  /** How long the acknowledgement of a record with a key looks for a partition's new leader. 0 = not at all. */
+  readonly newLeaderWaitMs?: () => number
   /** Records beyond these limits are released. */
   readonly unpack?: UnpackLimits
 }
@@ -127,8 +132,8 @@ export class ShareConsumer {
   /** Calls that are made together travel in one request. */
   async acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
     const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
-    if (link === undefined) return lockIsGone
-    const outcome = await link.acknowledge(lock, verdict)
+    const first = (await link?.acknowledge(lock, verdict)) ?? lockIsGone
+    const outcome = first.status === 'done' ? first : await this.#followLeader(lock, verdict, first)
     // The record itself may be available now, or the next of its key.
     if (verdict !== 'renew') this.#alarm.ring()
     return outcome
@@ -141,6 +146,50 @@ export class ShareConsumer {
     await this.#taking
     await Promise.all(Array.from(this.#links.values(), (link) => link.close()))
     await this.#member.leave()
+  }
+
+  /** With order by key a new leader keeps a record locked for the worker that has it, so the verdict is taken there. */
+  async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
+    const { clock, pause } = this.#session
+    const patienceMs = this.#options.newLeaderWaitMs?.() ?? 0
+    if (patienceMs === 0 && this.#isDetached(lock)) this.#locks.remove(lock)
+    const endMs = clock.monotonicMs() + patienceMs
+    let outcome = first
+    for (let attempt = 0; this.#isDetached(lock); attempt++) {
+      // A worker that is stopping still reports its last jobs.
+      if (attempt > 0) await pause(newLeaderPauseMs, new AbortController().signal)
+      if (this.#isClosed || clock.monotonicMs() >= endMs) {
+        const why = outcome.status === 'done' ? lockIsGone.why : outcome.why
+        return { status: 'failed', why, errorCode: ErrorCode.LEADER_NOT_AVAILABLE }
+      }
+      // The new leader counts the lock from when it took over.
+      this.#locks.renew(lock)
+      const next = await this.#askPresentLeader(lock, verdict)
+      // An attempt that was not answered may have settled the record.
+      if (next.status !== 'lost' || first.status !== 'failed' || verdict === 'renew') outcome = next
+      else outcome = first
+    }
+    return outcome
+  }
+
+  #isDetached(lock: number): boolean {
+    const known = this.#locks.get(lock)
+    return known !== undefined && known.leader === undefined
+  }
+
+  async #askPresentLeader(lock: number, verdict: Verdict): Promise<Outcome> {
+    const place = this.#locks.get(lock)?.place
+    if (place === undefined) return lockIsGone
+    try {
+      const leader = (await leadersOf(this.#session.cluster, [place])).get(partitionText(place))
+      if (leader === undefined) throw new CommandError(`${partitionText(place)} has no leader`)
+      const link = this.#linkTo(leader)
+      await link.adopt(lock)
+      return await link.acknowledge(lock, verdict)
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error
+      return { status: 'failed', why: error.message, errorCode: error.errorCode }
+    }
   }
 
   readonly #reroute = (): void => {

@@ -39,8 +39,20 @@ export async function work(
   const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
   if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
-  const consumer = new ShareConsumer(session, queue)
-  const parts = { ...queue, priority, consumer, program, isEmpty: () => isEmpty(session, queue) }
+  const ordering = settings?.get('share.ordering')?.value
+  // The config may be hidden from this user, or change while the worker runs.
+  const consumer = new ShareConsumer(session, {
+    ...queue,
+    newLeaderWaitMs: () => (ordering === 'none' ? 2000 : 30_000)
+  })
+  const parts = {
+    ...queue,
+    priority,
+    ordersByKey: ordering === 'key',
+    consumer,
+    program,
+    isEmpty: () => isEmpty(session, queue)
+  }
   const worker = new Worker(session, parts, options)
   try {
     await consumer.join()

@@ -1,3 +1,4 @@
+import { partitionText } from '../../client/partitions.ts'
 import type { Delivery, Outcome } from '../../client/share/deliveries.ts'
 import { takeByPriority } from '../../client/share/priority.ts'
 import type { ShareConsumer } from '../../client/share/share-consumer.ts'
@@ -24,6 +25,7 @@ export interface WorkerParts {
   readonly topics: readonly string[]
   /** share.topic.priority */
   readonly priority: readonly string[]
+  readonly ordersByKey: boolean
   readonly program: Program
   readonly isEmpty: () => Promise<boolean>
 }
@@ -46,6 +48,8 @@ export class Worker {
   readonly #parts: WorkerParts
   readonly #options: WorkerOptions
   readonly #running = new Set<Promise<void>>()
+  /** The newest run of each key that has not ended. */
+  readonly #lastOfKey = new Map<string, Promise<Ending>>()
   /** Aborts with the reason when the worker cannot go on. */
   readonly #broken = new AbortController()
   #onJobEnd = (): void => {}
@@ -115,20 +119,34 @@ export class Worker {
   }
 
   async #work(delivery: Delivery): Promise<void> {
-    const { group, consumer, program } = this.#parts
+    const { consumer } = this.#parts
     const { clock } = this.#session
     const startMs = clock.monotonicMs()
     const ended = new AbortController()
-    const running = program.run({
-      value: delivery.value ?? Buffer.alloc(0),
-      variables: jobVariables(group, delivery),
-      timeLimitMs: this.#options.timeLimit
-    })
+    const running = this.#runInOrder(delivery)
     const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
     const tookMs = clock.monotonicMs() - startMs
     // Before the release, or this worker would take the job again.
     this.#checkProgram(ending)
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
+  }
+
+  /** After a lock was lost, the broker delivers jobs of its key while the command still runs here. They wait for it. */
+  async #runInOrder(delivery: Delivery): Promise<Ending> {
+    const { group, program, ordersByKey } = this.#parts
+    const run = (): Promise<Ending> =>
+      program.run({
+        value: delivery.value ?? Buffer.alloc(0),
+        variables: jobVariables(group, delivery),
+        timeLimitMs: this.#options.timeLimit
+      })
+    if (!ordersByKey || delivery.key === null) return run()
+    const key = `${partitionText(delivery)} ${delivery.key.toString('latin1')}`
+    const running = this.#lastOfKey.get(key)?.then(run) ?? run()
+    this.#lastOfKey.set(key, running)
+    const ending = await running
+    if (this.#lastOfKey.get(key) === running) this.#lastOfKey.delete(key)
+    return ending
   }
 
   /** A command whose lock is lost runs on: stopping it halfway would not undo what it has done. */

@@ -31,7 +31,9 @@ export function recordSentences(report: LeaderReport): RecordSentences {
       return {
         status: 'a worker has it',
         details: [
-          `${printable(`Member ${memberId} (${clientId} at ${host.replace(/^\//, '')})`)} has had it for ${duration(Math.max(0, atMs - record.sinceMs))}, since ${time(record.sinceMs)}.`,
+          memberId === ''
+            ? 'The previous leader delivered it. A worker may still be running it, so the order of its key keeps it locked.'
+            : `${printable(`Member ${memberId} (${clientId} at ${host.replace(/^\//, '')})`)} has had it for ${duration(Math.max(0, atMs - record.sinceMs))}, since ${time(record.sinceMs)}.`,
           `This is try ${record.deliveryCount} of ${deliveryLimit}. The lock ends ${when(record.untilMs)}, unless the worker renews it.`,
           `If this try fails, ${isLast ? endText(report) : 'the record is delivered again'}.`
         ]

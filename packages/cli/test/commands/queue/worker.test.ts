@@ -8,6 +8,7 @@ import { Worker, type WorkerOptions, type WorkerParts } from '../../../src/comma
 interface Job {
   readonly ms: number
   readonly ending?: Ending
+  readonly key?: string
 }
 
 const lockMs = 3000
@@ -31,6 +32,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
     group: 'jobs',
     topics: ['jobs'],
     priority: [],
+    ordersByKey: true,
     consumer: {
       get seesAll() {
         return queue.seesAll
@@ -38,7 +40,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
       async take({ recordsMax, waitMs }) {
         if (queue.taken === jobs.length) await pause(time, waitMs)
         if (queue.failure !== undefined) throw queue.failure
-        return jobs.slice(queue.taken, queue.taken + recordsMax).map(() => delivery(queue.taken++))
+        return jobs.slice(queue.taken, queue.taken + recordsMax).map(({ key }) => delivery(queue.taken++, key))
       },
       async acknowledge(lock, verdict) {
         queue.said.push(`${verdict} ${lock}`)
@@ -75,12 +77,12 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
   return { worker, queue, stop, pass }
 }
 
-const delivery = (offset: number): Delivery => ({
+const delivery = (offset: number, key?: string): Delivery => ({
   topic: 'jobs',
   partition: 0,
   offset,
   timestamp: 0,
-  key: null,
+  key: key === undefined ? null : Buffer.from(key),
   value: null,
   headers: [],
   deliveryCount: 1,
@@ -89,6 +91,17 @@ const delivery = (offset: number): Delivery => ({
 })
 
 describe('a worker', () => {
+  test('runs jobs of one key one after the other, even when the broker delivers them together', async () => {
+    const jobs = [
+      { ms: 500, key: 'a' },
+      { ms: 100, key: 'a' },
+      { ms: 200, key: 'b' }
+    ]
+    const { queue, pass } = working(jobs, { concurrency: 3, count: 3 })
+    await pass(700)
+    expect(queue.said).toEqual(['accept 2', 'accept 0', 'accept 1'])
+  })
+
   test('accepts at 0, rejects at 65, and releases at any other end', async () => {
     const endings: Ending[] = [
       exit(0),

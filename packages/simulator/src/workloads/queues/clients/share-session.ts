@@ -70,6 +70,10 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
+        // A leader that is replaced withholds ordered records, although their delivery may have been saved.
+        const history = histories[data.partitionIndex]!
+        if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
+          history.unansweredFetches++
         return this.#takeRecords(data, fetch)
       })
     )

@@ -1,7 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { confirmed, type Delivery, headerText, type LogRecord, mayHave } from '../history.ts'
 import { queueTopics } from '../settings.ts'
-import { byRecord, contentOf, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
+import { byRecord, contentOf, type Evidence, mayBeDeleted, mayBeExpired, timeHeader } from './evidence.ts'
 
 /** How the names of the headers of KIP-1191 begin. */
 const PREFIX = '__dlq.errors.'
@@ -53,7 +53,7 @@ function faultOf(evidence: Evidence, letter: LogRecord, record: LogRecord): stri
   return content === expected || isTooLate ? undefined : `should have ${expected}`
 }
 
-/** Whether the delivery count in the letter fits one of the three causes. */
+/** Whether the delivery count in the letter fits one of the causes. */
 function mayHaveDied(
   evidence: Evidence,
   { letter, record, deliveries }: { letter: LogRecord; record: LogRecord; deliveries: readonly Delivery[] }
@@ -62,6 +62,7 @@ function mayHaveDied(
   const count = Number(said(letter, 'delivery.count'))
   if (deliveries.some((one) => one.count === count && mayHave(one, 'reject'))) return true
   if (!(count <= deliveries.length + unansweredFetches)) return false
+  if (timeHeader(evidence, record, 'deliver-at') !== undefined && mayBeDeleted(evidence, record, Infinity)) return true
   // The letter has the time of the broker that wrote it.
   const writtenMs = letter.timestamp - Math.min(...Array.from(evidence.clocks.values(), ({ leastMs }) => leastMs))
   return count === group.deliveryLimit || mayBeExpired(evidence, record, writtenMs)
