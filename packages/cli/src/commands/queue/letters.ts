@@ -1,6 +1,7 @@
-import type { KafkaRecord } from '@gregor/protocol'
+import { crc32c, type KafkaRecord, readTimeHeader } from '@gregor/protocol'
 import type { FetchPosition } from '../../client/fetch.ts'
 import type { TopicPartition } from '../../client/partitions.ts'
+import { recordText } from './queue.ts'
 
 /** What a broker writes when a group gives a record up (KIP-1191). */
 export interface DeadLetter {
@@ -14,6 +15,8 @@ export interface DeadLetter {
   readonly reason: string
   /** Undefined = the group makes no copies, or the record was too large. */
   readonly copy: Job | undefined
+  /** The letter as it is in its topic. */
+  readonly record: Job
 }
 
 export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
@@ -24,7 +27,10 @@ const prefix = '__dlq.errors.'
 const reasons = new Map<string | undefined, string>([
   ['Offset rejected by client.', 'rejected'],
   ['Offset delivery count exceeded the threshold.', 'no tries left'],
-  ['Offset expired before it was delivered.', 'expired']
+  ['Offset expired before it was delivered.', 'expired'],
+  ['Offset has a deliver-at or expires-at header that cannot be read.', 'unreadable time'],
+  ['Offset is due later than its topic keeps records.', 'delay beyond retention'],
+  ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])
 
 /** The last header of that name, as text. */
@@ -47,7 +53,8 @@ export function letterOf({ topic, partition }: TopicPartition, record: KafkaReco
     source: { topic: from, partition: fromPartition, offset },
     tries: number('delivery.count') ?? null,
     reason: reasons.get(text('message')) ?? text('message') ?? '',
-    copy: key === null && value === null && headers.length === 0 ? undefined : { key, value, headers }
+    copy: key === null && value === null && headers.length === 0 ? undefined : { key, value, headers },
+    record
   }
 }
 
@@ -67,19 +74,31 @@ export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob |
   return copy && { ...copy, from: 'copy' }
 }
 
+/** The header of a job that was sent again which names the record that had died. */
+export const originHeader = 'redriven-from'
+
+/** Two jobs can have died at one offset, if their topic was deleted and made again. */
+export const jobName = (origin: string, job: Job | undefined): string =>
+  [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
+
 /** The job as it is sent again: it counts the redrives, and loses the times that would hold it back or kill it at once. */
-export function redriven(job: Job, nowMs: number): Job {
+export function redriven(job: Job, source: FetchPosition, nowMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
-  const dropped = ['redriven', 'deliver-at', ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
+  const dropped = ['redriven', originHeader, 'deliver-at', ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
   const kept = job.headers.filter(({ key }) => !dropped.includes(key))
   return {
     key: job.key,
     value: job.value,
-    headers: [...kept, { key: 'redriven', value: Buffer.from(String(before + 1)) }]
+    headers: [
+      ...kept,
+      { key: originHeader, value: Buffer.from(recordText(source)) },
+      { key: 'redriven', value: Buffer.from(String(before + 1)) }
+    ]
   }
 }
 
-export function hasExpired(job: Job, nowMs: number): boolean {
-  const text = headerText(job, 'expires-at') ?? ''
-  return (/^\d+$/.test(text) ? Number(text) : Date.parse(text)) <= nowMs
+/** A time that cannot be read counts as passed: it would make the job a dead letter again. */
+export function hasExpired({ headers }: Job, nowMs: number): boolean {
+  const value = headers.findLast(({ key }) => key === 'expires-at')?.value
+  return value !== undefined && value !== null && !(readTimeHeader(value) > nowMs)
 }

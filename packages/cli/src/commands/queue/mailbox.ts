@@ -23,6 +23,8 @@ export const isRedriveGroup = (group: string): boolean => group.endsWith(redrive
 export class Mailbox {
   readonly group: string
   readonly topic: string
+  /** Where unfinished runs of redrive began to write to the topics of the queue. See `RedriveProgress`. */
+  checkpoints: readonly FetchPosition[] = []
   readonly #session: Session
   #starts: readonly FetchPosition[] = []
   #ends: ReadonlyMap<string, number> = new Map()
@@ -73,15 +75,16 @@ export class Mailbox {
   /** These letters, and all before them in their partitions, are not sent again. */
   async markRedriven(letters: readonly DeadLetter[]): Promise<void> {
     const next = new Map(letters.map(({ place }) => [place.partition, { ...place, offset: place.offset + 1 }]))
-    await this.#mark([...next.values()])
+    await this.save([...next.values()])
   }
 
   /** Throws unless letters can be marked. Otherwise they would be sent, and the next run would send them again. */
   async checkMarking(): Promise<void> {
-    await this.#mark(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
+    await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }
 
-  async #mark(positions: readonly FetchPosition[]): Promise<void> {
+  /** Sets offsets of the redrive group. */
+  async save(positions: readonly FetchPosition[]): Promise<void> {
     // What was sent has to be marked, even after Ctrl-C.
     const stopping = new AbortController().signal
     const session = { ...this.#session, stopping, pause: (delayMs: number) => this.#session.pause(delayMs, stopping) }
@@ -94,8 +97,10 @@ export class Mailbox {
     const marker = redriveGroupOf(this.group)
     this.#starts = await offsetsAt(cluster, partitions, logPlace.earliest)
     this.#ends = offsetsByPartition(await endOffsets(cluster, partitions))
-    this.#marks = await patiently(this.#session, async () =>
-      offsetsByPartition(startsIn(await shareOffsets(await cluster.coordinator(marker, pause), marker)))
+    const saved = await patiently(this.#session, async () =>
+      startsIn(await shareOffsets(await cluster.coordinator(marker, pause), marker))
     )
+    this.#marks = offsetsByPartition(saved)
+    this.checkpoints = saved.filter(({ topic }) => topic !== this.topic)
   }
 }

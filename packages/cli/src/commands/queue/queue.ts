@@ -60,3 +60,9 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
 /** `jobs-0@17`. */
 export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
   `${topic}-${partition}@${offset}`
+
+/** The age at which a topic with these settings may delete a record; Infinity = never, or unknown. */
+export function retentionMsIn(settings: Settings | undefined): number {
+  const ms = Number(settings?.get('retention.ms')?.value)
+  return ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true ? ms : Infinity
+}

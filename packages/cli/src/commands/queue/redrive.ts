@@ -1,12 +1,14 @@
-import { crc32c } from '@gregor/protocol'
+import { ifAllowed } from '../../client/checked.ts'
 import { CommandError } from '../../faults.ts'
 import { count } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
+import { partitionOfKey } from '../produce/partitioner.ts'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
-import { type DeadLetter, hasExpired, type Job, jobOf } from './letters.ts'
+import { type DeadLetter, hasExpired, jobName, jobOf, redriven } from './letters.ts'
 import { Mailbox } from './mailbox.ts'
-import { recordText } from './queue.ts'
+import { partitionsOfQueue, recordText } from './queue.ts'
+import { RedriveProgress } from './redrive-progress.ts'
 import { Resender } from './resender.ts'
 import { SourceRecords } from './source-records.ts'
 
@@ -15,71 +17,148 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A letter, and why it is passed over if it is. */
+/** A letter, and why it is passed over if it is. `sentBefore`: by a run that did not finish. */
 interface Planned extends OpenedLetter {
-  readonly skipped: 'gone' | 'twice' | undefined
+  skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
 }
 
-interface Sums {
-  sent: number
-  gone: number
-  twice: number
+interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
   readonly topics: Set<string>
   readonly shown: Planned[]
+  /** Why the first job was refused. */
+  refusal: string | undefined
 }
 
-/** So many letters are sent before they are marked. They are sent again if the command is killed in between. */
+/** So many letters are sent before they are marked. */
 const lotMax = { letters: 500, bytes: 8 << 20 }
 const shownMax = 20
 
 /** `gregor queue redrive GROUP`. */
 export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
   const mailbox = await Mailbox.open(session, group)
-  const sources = new SourceRecords(session)
   const executed = options.execute === true
-  const sender = new Resender(session, sources)
-  const sums: Sums = { sent: 0, gone: 0, twice: 0, topics: new Set(), shown: [] }
+  const run = new Redrive(session, mailbox, await RedriveProgress.load(session, mailbox))
+  const { sums } = run
   try {
-    for await (const lot of lotsOf(plan(mailbox, sources, options.count ?? Infinity))) {
-      if (session.stopping.aborted) break
-      if (executed && sums.shown.length === 0) await mailbox.checkMarking()
-      if (executed) await sender.send(lot.filter(({ skipped }) => skipped === undefined))
-      add(sums, lot)
-      if (executed) await mailbox.markRedriven(lot.map(({ letter }) => letter))
-    }
+    await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
   } catch (error) {
     if (!(error instanceof CommandError) || !executed || sums.sent === 0) throw error
     throw new CommandError(`${error.message} (${count(sums.sent, 'job')} had been sent again by then)`, {
       cause: error
     })
   }
-  const { sent, gone, twice, topics, shown } = sums
+  const { sent: jobs, gone, twice, sentBefore, refused, shown } = sums
   const letters = shown.map((one) => ({ ...letterJson(one), skipped: one.skipped ?? null }))
+  const topics = [...sums.topics]
   return {
-    json: { group, topic: mailbox.topic, executed, jobs: sent, gone, twice, topics: [...topics], letters },
+    json: { group, topic: mailbox.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
     text:
       shown.length === 0
         ? `Group ${group} has no dead letters that wait in ${mailbox.topic}.`
-        : sumsText(sums, { executed, nowMs: session.clock.wallMs() })
+        : sumsText(sums, { executed, nowMs: session.clock.wallMs() }),
+    healthy: refused === 0
   }
 }
 
-async function* plan(mailbox: Mailbox, sources: SourceRecords, jobsMax: number): AsyncGenerator<Planned> {
-  // A broker that fails while it writes a letter may write it twice.
-  const seen = new Set<string>()
-  for await (const letter of mailbox.letters({ withRedriven: false })) {
-    const job = jobOf(letter, await sources.at(letter.source))
-    const name = nameOf(letter, job)
-    const isTwice = seen.has(name)
-    if (!isTwice && seen.size >= jobsMax) return
-    if (job !== undefined) seen.add(name)
-    yield { letter, job, skipped: isTwice ? 'twice' : job === undefined ? 'gone' : undefined }
+/** One run of the command. */
+class Redrive {
+  readonly sums: Sums = {
+    sent: 0,
+    gone: 0,
+    twice: 0,
+    sentBefore: 0,
+    refused: 0,
+    topics: new Set(),
+    shown: [],
+    refusal: undefined
+  }
+  readonly #session: Session
+  readonly #mailbox: Mailbox
+  readonly #progress: RedriveProgress
+  readonly #sources: SourceRecords
+  readonly #sender: Resender
+  #hasSeenAll = false
+
+  constructor(session: Session, mailbox: Mailbox, progress: RedriveProgress) {
+    this.#session = session
+    this.#mailbox = mailbox
+    this.#progress = progress
+    this.#sources = new SourceRecords(session)
+    this.#sender = new Resender(session)
+  }
+
+  async preview(jobsMax: number): Promise<void> {
+    for await (const one of this.#plan(jobsMax)) add(this.sums, [one])
+  }
+
+  async execute(jobsMax: number): Promise<void> {
+    const { stopping } = this.#session
+    let isMarking = true
+    for await (const lot of lotsOf(this.#plan(jobsMax))) {
+      if (stopping.aborted) break
+      if (this.sums.shown.length === 0) await this.#mailbox.checkMarking()
+      await this.#send(lot)
+      add(this.sums, lot)
+      // A mark would pass over a refused job whose letter could not be kept. The checkpoints then tell what was sent.
+      isMarking &&= await this.#keepRefused(lot)
+      if (isMarking) await this.#mailbox.markRedriven(lot.map(({ letter }) => letter))
+    }
+    const coversEarlierRuns = this.#mailbox.checkpoints.length === 0 || (this.#hasSeenAll && !stopping.aborted)
+    if (isMarking && coversEarlierRuns) await this.#progress.finish()
+  }
+
+  async *#plan(jobsMax: number): AsyncGenerator<Planned> {
+    // A broker that fails while it writes a letter may write it twice.
+    const seen = new Set<string>()
+    for await (const letter of this.#mailbox.letters({ withRedriven: false })) {
+      const job = jobOf(letter, await this.#sources.at(letter.source))
+      const name = jobName(recordText(letter.source), job)
+      const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
+      if (repeated === undefined && seen.size >= jobsMax) return
+      if (repeated === undefined && job !== undefined) seen.add(name)
+      yield { letter, job, skipped: repeated ?? (job === undefined ? 'gone' : undefined) }
+    }
+    this.#hasSeenAll = true
+  }
+
+  /** Appends the jobs to the partitions that they came from. */
+  async #send(lot: readonly Planned[]): Promise<void> {
+    const timestamp = this.#session.clock.wallMs()
+    const outgoing = []
+    for (const planned of lot) {
+      const { letter, job, skipped } = planned
+      if (job === undefined || skipped !== undefined) continue
+      const record = { ...redriven(job, letter.source, timestamp), timestamp }
+      outgoing.push({
+        planned,
+        record,
+        topic: letter.source.topic,
+        partition: await this.#partitionFor(letter, job.key)
+      })
+    }
+    await this.#progress.begin(outgoing)
+    for (const [{ planned }, why] of await this.#sender.send(outgoing)) {
+      planned.skipped = 'refused'
+      this.sums.refusal ??= why
+    }
+  }
+
+  /** Appends the letters of refused jobs to their topic again, so that they still wait. Resolves with whether that worked. */
+  async #keepRefused(lot: readonly Planned[]): Promise<boolean> {
+    const letters = lot
+      .filter(({ skipped }) => skipped === 'refused')
+      .map(({ letter: { place, record, diedMs } }) => ({ ...place, record: { ...record, timestamp: diedMs } }))
+    return (await ifAllowed(this.#sender.send(letters)))?.size === 0
+  }
+
+  /** A topic that was made again may have fewer partitions. */
+  async #partitionFor({ source }: DeadLetter, key: Buffer | null): Promise<number> {
+    const { topic, partition } = source
+    const partitions =
+      (await this.#sources.partitionsOf(topic)) || (await partitionsOfQueue(this.#session.cluster, topic)).length
+    return partition < partitions || key === null ? partition % partitions : partitionOfKey(key, partitions)
   }
 }
-
-/** Two jobs can have died at one offset, if their topic was deleted and made again. */
-const nameOf = ({ source }: DeadLetter, job: Job | undefined): string =>
-  [recordText(source), ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
 async function* lotsOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planned[]> {
   let lot: Planned[] = []
@@ -103,11 +182,18 @@ function add(sums: Sums, lot: readonly Planned[]): void {
   }
 }
 
+const skipNotes = {
+  gone: 'skipped',
+  twice: 'skipped: its second letter',
+  sentBefore: 'skipped: sent by an earlier run',
+  refused: 'refused'
+}
+
 function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }): string {
-  const { sent, gone, twice, topics, shown } = sums
-  const more = sent + gone + twice - shown.length
+  const { sent, gone, twice, sentBefore, refused, topics, shown } = sums
+  const more = sent + gone + twice + sentBefore + refused - shown.length
   const noteOf = ({ job, skipped }: Planned): string => {
-    if (skipped !== undefined) return skipped === 'gone' ? 'skipped' : 'skipped: its second letter'
+    if (skipped !== undefined) return skipNotes[skipped]
     return [job!.from === 'copy' ? 'from the copy' : '', hasExpired(job!, nowMs) ? 'without its expires-at' : '']
       .filter(Boolean)
       .join(', ')
@@ -119,6 +205,9 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
     sent > 0 &&
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
     gone > 0 && `${count(gone, 'job')} cannot be sent: the record is deleted, and the letter has no copy.`,
+    sentBefore > 0 && `${count(sentBefore, 'job')} had been sent by an earlier run.`,
+    refused > 0 &&
+      `${count(refused, 'job')} not sent: ${sums.refusal}. The next run tries again. For a job that is too large, raise max.message.bytes of the topic first.`,
     !executed && 'Nothing was changed: add --execute to send.'
   ]
     .filter((line) => line !== false)

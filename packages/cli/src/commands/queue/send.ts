@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream'
-import { LongLineError, usageError } from '../../faults.ts'
-import { time } from '../../format/units.ts'
+import { ifAllowed } from '../../client/checked.ts'
+import { CommandError, LongLineError, usageError } from '../../faults.ts'
+import { duration, time } from '../../format/units.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
 import { parseTime } from '../time.ts'
-import { partitionsOfQueue } from './queue.ts'
+import { partitionsOfQueue, retentionMsIn, settingsOf } from './queue.ts'
 
 /** Lengths of time are in milliseconds. */
 interface Schedule {
@@ -23,10 +24,23 @@ export async function sendJobs(
   { topic, jobs }: { readonly topic: string; readonly jobs: readonly string[] },
   options: SendOptions
 ): Promise<Report> {
-  const headersAt = timeHeaders(options, session.clock.wallMs())
+  const nowMs = session.clock.wallMs()
+  const headersAt = timeHeaders(options, nowMs)
   await partitionsOfQueue(session.cluster, topic)
+  const dueMs = moment(options.deliverAt, options.delay)?.(nowMs) ?? nowMs
+  if (dueMs > nowMs) await checkRetention(session, topic, dueMs - nowMs)
   const lines = jobs.length === 0 ? session.lines : asLines(jobs)
   return produce({ ...session, lines }, topic, { ...options, acks: 'all', headersAt })
+}
+
+/** A sender who may not read the configs is not checked here. The leader then makes the job a dead letter. */
+async function checkRetention({ cluster }: Session, topic: string, delayMs: number): Promise<void> {
+  const settings = await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic }))
+  const keptMs = retentionMsIn(settings)
+  if (delayMs <= keptMs) return
+  throw new CommandError(
+    `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise it with \`gregor configs set topic ${topic} retention.ms=…\``
+  )
 }
 
 /** An argument is one job, even if it has several lines. */

@@ -12,7 +12,7 @@ import { totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queue/dead-letter-topic.ts'
-import { deadLetterTopicIn, offsetResetKey, queueArguments, settingsOf } from '../queue/queue.ts'
+import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsIn, settingsOf } from '../queue/queue.ts'
 import { requireShareGroups } from '../queue/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
@@ -65,9 +65,8 @@ async function retentionOf(
 ): Promise<Map<string, number>> {
   const found = new Map<string, number>()
   for (const name of new Set(partitions.filter(hasLag).map(({ topic }) => topic))) {
-    const settings = await ifAllowed(settingsOf(cluster, { kind: 'topic', name }))
-    const ms = Number(settings?.get('retention.ms')?.value)
-    if (ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true) found.set(name, ms)
+    const ms = retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name })))
+    if (ms < Infinity) found.set(name, ms)
   }
   return found
 }

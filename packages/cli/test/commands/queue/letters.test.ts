@@ -25,7 +25,8 @@ describe('a dead letter', () => {
       source: { topic: 'jobs', partition: 2, offset: 17 },
       tries: 3,
       reason: 'rejected',
-      copy: job('a', { trace: 'x' })
+      copy: job('a', { trace: 'x' }),
+      record: expect.objectContaining(job('a', { trace: 'x', ...origin }))
     })
   })
 
@@ -51,7 +52,11 @@ test.each([
   [{ redriven: 'often' }, { redriven: '1' }],
   [{ 'deliver-at': '9000', 'expires-at': '5000' }, { redriven: '1' }],
   [{ 'expires-at': '1970-01-01T00:00:04Z' }, { redriven: '1' }],
+  [{ 'expires-at': 'tomorrow', 'redriven-from': 'jobs-0@1' }, { redriven: '1' }],
   [{ 'expires-at': '5001' }, { 'expires-at': '5001', redriven: '1' }]
 ])('a job with the headers %j is sent again with %j', (before, after) => {
-  expect(redriven(job('a', before), 5000)).toEqual(job('a', after))
+  const { redriven: times, ...others } = after
+  expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000)).toEqual(
+    job('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
+  )
 })

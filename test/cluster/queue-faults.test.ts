@@ -1,0 +1,192 @@
+// Queues while brokers, workers and `gregor queue redrive` are stopped or killed.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import { CompressionTypes } from 'kafkajs'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { Queues, quickShareSettings } from '../support/queues.ts'
+import { run, runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
+
+const bin = join(repository, 'node_modules/.bin/gregor')
+const patienceMs = 90_000
+jest.setTimeout(300_000)
+
+const children: ChildProcess[] = []
+let cluster: TestCluster
+let queues: Queues
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: quickShareSettings })
+  queues = new Queues(cluster.bootstrap)
+  await queues.connect()
+})
+
+afterAll(async () => {
+  for (const child of children) child.kill('SIGKILL')
+  await queues?.disconnect()
+  await cluster?.dispose()
+})
+
+const inFolder = (name: string): string => join(cluster.layout.folder, name)
+const options = () => ({ environment: { GREGOR_BOOTSTRAP: cluster.bootstrap } })
+const gregor = async (line: string): Promise<string> => (await runOk(bin, line.split(' '), options())).stdout
+const attempt = (line: string) => run(bin, line.split(' '), options())
+
+function start(args: readonly string[]): ChildProcess {
+  const env = { ...process.env, ...options().environment }
+  const child = spawn(bin, args, { env, cwd: cluster.layout.folder, stdio: 'ignore' })
+  children.push(child)
+  return child
+}
+
+describe('order by key', () => {
+  /** Jobs note their beginning and end. The first run of `open` lasts until `finish` is called. */
+  async function account(name: string) {
+    await gregor(`queue setup ${name} --order key`)
+    await gregor(`queue send ${name} --key k open close`)
+    const script = `job=$(cat); echo begin:$job >> ${name}.ran
+      if mkdir ${name}.first 2>/dev/null; then
+        (while [ -e ${name}.ran ] && [ ! -e ${name}.go ]; do sleep 0.1; done; echo end:$job >> ${name}.ran) &
+        echo $! > ${name}.tmp; mv ${name}.tmp ${name}.pid; wait
+      else echo end:$job >> ${name}.ran; fi`
+    const work = (): ChildProcess => start(['queue', 'work', name, '--concurrency', '2', '--', 'sh', '-c', script])
+    const first = work()
+    await until('the first job runs', () => existsSync(inFolder(`${name}.pid`)), patienceMs)
+    const ran = (): string[] =>
+      readFileSync(inFolder(`${name}.ran`), 'utf8')
+        .trim()
+        .split('\n')
+    return { first, work, ran, finish: () => writeFileSync(inFolder(`${name}.go`), '') }
+  }
+
+  test('holds for two workers while the leader is restarted, and while the partition leaves its broker', async () => {
+    const { first, work, ran, finish } = await account('restarted')
+    const second = work()
+    const leaderNow = async (): Promise<number> =>
+      (await queues.admin.fetchTopicMetadata({ topics: ['restarted'] })).topics[0]!.partitions[0]!.leader
+    const leader = await leaderNow()
+    cluster.process(leader).signal('SIGTERM')
+    await cluster.process(leader).ended
+    await cluster.start(leader)
+    await cluster.ready(patienceMs)
+    const drained = await leaderNow()
+    const partitionAssignment = [{ partition: 0, replicas: [1, 2, 3].filter((id) => id !== drained) }]
+    await queues.admin.alterPartitionReassignments({ topics: [{ topic: 'restarted', partitionAssignment }] })
+    await until('another broker leads', async () => (await leaderNow()) !== drained, patienceMs)
+    await gregor('queue send restarted --key other probe')
+    await until('the new leader delivers other keys', () => ran().includes('end:probe'), patienceMs)
+    finish()
+    await until('the second job has run', () => ran().includes('end:close'), patienceMs)
+    expect(ran().filter((line) => !line.endsWith('probe'))).toEqual([
+      'begin:open',
+      'end:open',
+      'begin:close',
+      'end:close'
+    ])
+    for (const worker of [first, second]) worker.kill('SIGKILL')
+  })
+
+  test('holds when a worker is killed: its command and the children of that are killed too', async () => {
+    const { first, work, ran, finish } = await account('killed')
+    first.kill('SIGKILL')
+    const pid = readFileSync(inFolder('killed.pid'), 'utf8').trim()
+    // A container may have no process that reaps orphans.
+    await until('the command has ended', async () =>
+      /^(Z|$)/.test((await run('ps', ['-o', 'stat=', '-p', pid])).stdout.trim())
+    )
+    finish()
+    const second = work()
+    await until('the second job has run', () => ran().includes('end:close'), patienceMs)
+    expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
+    second.kill('SIGKILL')
+  })
+})
+
+describe('redrive', () => {
+  /** Writes letters as a broker would for the jobs at these offsets. Those without a value have no copy. */
+  const bury = (queue: string, values: readonly (string | null)[]): Promise<void> =>
+    queues.send(
+      `dlq.${queue}`,
+      ...values.map((value, offset) => {
+        const fields = Object.entries({ group: queue, topic: queue, partition: 0, offset })
+        return {
+          value,
+          headers: Object.fromEntries(fields.map(([name, text]) => [`__dlq.errors.${name}`, String(text)]))
+        }
+      })
+    )
+  const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
+
+  test('compresses a large job, and keeps one that the topic refuses for a later run', async () => {
+    await gregor('queue setup large')
+    const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
+    const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
+    const producer = queues.kafka.producer()
+    await producer.connect()
+    for (const value of jobs)
+      await producer.send({ topic: 'large', compression: CompressionTypes.GZIP, messages: [{ value }] })
+    await producer.disconnect()
+    await bury(
+      'large',
+      jobs.map(() => null)
+    )
+    const limit = async (bytes: number, isTaken: boolean): Promise<void> => {
+      await gregor(`configs set topic large max.message.bytes=${bytes}`)
+      const probe = (): Promise<boolean> =>
+        queues.send('large', noise).then(
+          () => true,
+          () => false
+        )
+      await until('the leader has the limit', async () => (await probe()) === isTaken)
+    }
+    const redrive = async (): Promise<unknown> => {
+      const before = await endOf('large')
+      const { code, stdout } = await attempt('queue redrive large --execute --json')
+      return { code, ...(JSON.parse(stdout) as object), appended: (await endOf('large')) - before }
+    }
+    await limit(5000, false)
+    expect(await redrive()).toMatchObject({ code: 1, jobs: 3, refused: 1, appended: 3 })
+    expect(await redrive()).toMatchObject({ code: 1, jobs: 0, refused: 1, appended: 0 })
+    await limit(1_000_000, true)
+    expect(await redrive()).toMatchObject({ code: 0, jobs: 1, refused: 0, appended: 1 })
+    expect(await redrive()).toMatchObject({ code: 0, jobs: 0, appended: 0 })
+  })
+
+  test('sends each job once, however often it is killed', async () => {
+    await gregor('queue setup many')
+    const letters = 3000
+    await queues.send('many', ...Array.from({ length: letters }, () => 'same'))
+    await bury(
+      'many',
+      Array.from({ length: letters }, () => 'same')
+    )
+    for (let kills = 0; kills < 2; kills++) {
+      const before = await endOf('many')
+      const child = start(['queue', 'redrive', 'many', '--execute'])
+      const ended = once(child, 'exit')
+      await until('it has sent some', async () => child.exitCode !== null || (await endOf('many')) > before, patienceMs)
+      child.kill('SIGKILL')
+      await ended
+    }
+    // As if the last run had been killed before it marked any letter.
+    await gregor('groups reset-offsets many.redrive --share --topic many --to-earliest --execute')
+    await gregor('groups reset-offsets many.redrive --share --topic dlq.many --to-earliest --execute')
+    const sentBefore = (await endOf('many')) - letters
+    expect(JSON.parse(await gregor('queue redrive many --execute --json'))).toMatchObject({ sentBefore })
+    expect(await endOf('many')).toBe(2 * letters)
+    expect(JSON.parse(await gregor('queue redrive many --json'))).toMatchObject({ jobs: 0, sentBefore: 0 })
+  })
+})
+
+test('`queue send` refuses a delay that is longer than the retention of the topic', async () => {
+  await gregor('queue setup later')
+  expect(await attempt('queue send later job --delay 30d')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('longer than the retention')
+  })
+  await gregor('queue send later job --delay 6d')
+})
