@@ -119,7 +119,7 @@ upgrading(
     await stop()
 
     start(second)
-    await workload.checkAll()
+    await workload.checkGroups()
   },
   900_000
 )

@@ -189,6 +189,22 @@ describe('offsets that Kafka left in another partition', () => {
   })
 })
 
+test.each([
+  ['in its own partition', target],
+  ['in another partition', source]
+])('a share group that never had a member in Kafka is listed if it is stored %s', async (_, partition) => {
+  const cluster = new Migrated()
+  const { id } = cluster.story.topics.byName('topic')!
+  const states = { initializing: new Map(), initialized: new Map([[id, [0, 1]]]), deleting: new Set<string>() }
+  cluster.store(partition, [
+    { type: 'share-states', group, value: { ...states, topicNames: new Map([[id, 'topic']]) } }
+  ])
+  await cluster.load()
+  const { groups } = await cluster.story.coordinator.listGroups({ statesFilter: [], typesFilter: [] })
+  expect(groups).toMatchObject([{ groupId: group, groupType: 'share' }])
+  expect(await cluster.leftInSource()).toBe(0)
+})
+
 describe('while the other partition cannot be asked', () => {
   test('a migrated broker delays requests for 30 seconds, and recovers the offsets when it has a leader', async () => {
     const cluster = new Migrated()

@@ -41,12 +41,13 @@ export class ShareGroup {
     this.partitions = new VersionedMap(undoLog)
   }
 
+  /** Kafka stores only the partitions of a group whose offsets were set before it ever had a member. */
   get exists(): boolean {
-    return this.value.has(ONLY)
+    return this.value.has(ONLY) || this.partitions.has(ONLY)
   }
 
   get existsCommitted(): boolean {
-    return this.value.committed(ONLY) !== undefined
+    return this.value.committed(ONLY) !== undefined || this.partitions.committed(ONLY) !== undefined
   }
 
   get isVacant(): boolean {
