@@ -1,15 +1,16 @@
 // Runs before anything else, also on old versions of Node: it must not use new syntax.
 'use strict'
 
-/** The first minor version of a major one that has all that Gregor uses; later majors have it from the start. As in `engines`. */
-const firstMinors = { 20: 19, 22: 12 }
-const firstFullMajor = 23
-
-/** Ends the process with a message if Gregor cannot run on this version of Node. */
-exports.checkNode = function checkNode() {
+/**
+ * Ends the process with a message if Gregor cannot run on this version of Node. The default agrees with `engines`: Node 21, and 22
+ * before 22.9, lack functions that 20.19 has.
+ */
+exports.checkNode = function checkNode(firstMinorOf22 = 9) {
   const version = process.versions.node
-  const parts = version.split('.').map(Number)
-  if (parts[0] >= firstFullMajor || parts[1] >= firstMinors[parts[0]]) return
-  console.error('Gregor needs Node 20 from 20.19, Node 22 from 22.12, or a newer one. This is Node ' + version + '.')
+  const [major, minor] = version.split('.').map(Number)
+  if (major > 22 || (major === 22 && minor >= firstMinorOf22) || (major === 20 && minor >= 19)) return
+  console.error(
+    `Gregor needs Node 20.19 or a later 20.x, or Node 22.${firstMinorOf22} or newer. This is Node ${version}.`
+  )
   process.exit(1)
 }

@@ -8,7 +8,8 @@ import { join } from 'node:path'
 import { checkNode } from '../bin/check-node.cjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-checkNode()
+// The build tools need a later Node 22 than brokers do.
+checkNode(12)
 
 /** Runs a command quietly; on failure prints what it said and ends. */
 function run(what, command, args) {

@@ -28,6 +28,7 @@ describe('rules that map a certificate to a user', () => {
     [String.raw`RULE:^CN=([^,]*).*$/CORP\\$1/`, 'CN=alice,OU=shop', String.raw`CORP\alice`],
     [String.raw`RULE:^CN=(.*)$/$10\$/`, 'CN=alice', 'alice0$'],
     ['RULE:^CN=(x)?(.*)$/$1$2/', 'CN=alice', 'alice'],
+    [String.raw`RULE:.*CN[\s]?=[\s]?([a-zA-Z0-9.]*)?.*/$1/`, 'OU=shop,CN=sr', 'sr'],
     ['RULE:(.*)/<$1>/', 'CN=alice', '<CN=alice><>'],
     ['RULE:CN=(.*?)/<$1>/', 'CN=alice', '<>alice'],
     ['RULE:(?i)cn=kate/admin/', 'CN=\u212Aate', undefined],

@@ -24,7 +24,7 @@ interface Ports extends ForwardPorts {
  * Behavior:
  * - The active controller decides (KIP-584). This broker then waits, as long as the client allows, until its own ApiVersions
  *   responses have the new level.
- * - Only the levels of gregor.version, share.version and transaction.version can be changed.
+ * - Only the levels of gregor.version, gregor.acl.version, share.version and transaction.version can be changed.
  * - No level is raised above what some node supports.
  * - When one update fails, all fail.
  *

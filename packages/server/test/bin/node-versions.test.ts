@@ -25,17 +25,17 @@ function runOn(version: string, args: readonly string[]) {
   return spawnSync(process.execPath, ['--require', preload, ...args], { cwd: repository, env, encoding: 'utf8' })
 }
 
-test.each(['18.20.4', '20.18.3', '21.7.3', '22.1.0', '22.11.0'])(
+test.each(['18.20.4', '20.18.3', '21.7.3', '22.1.0', '22.8.0'])(
   'the command refuses Node %s and names those that work',
   (version) => {
     expect(runOn(version, [bin, '--version'])).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining(`22.12, or a newer one. This is Node ${version}.`)
+      stderr: expect.stringContaining(`22.9 or newer. This is Node ${version}.`)
     })
   }
 )
 
-test.each(['20.19.0', '22.12.0', '24.0.0'])('the command accepts Node %s', (version) => {
+test.each(['20.19.0', '22.9.0', '24.0.0'])('the command accepts Node %s', (version) => {
   expect(runOn(version, [bin, '--version']).status).toBe(0)
 })
 
