@@ -6,7 +6,30 @@ import { type ClientConnection, CloseConnection } from './request-context.ts'
 /** How long a connection may use an isolated broker. The time grows with the isolation, since clients reconnect ever more slowly. */
 const stayMs = { least: 500, most: 30_000 }
 
+/**
+ * How long a client that looked for a leader cannot connect again. Java's clients reconnect after 50 ms, but repeat a Metadata
+ * request only after up to 1.2 s, and would send it to this broker again.
+ */
+const REFUSAL_MS = 1500
+const REFUSED_CLIENTS_MAX = 10_000
+const CLIENT_ID_LENGTH_MAX = 100
+
 const recordKeys: ReadonlySet<number> = new Set([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])
+
+/** What the header of a request says. */
+export interface RedirectedRequest {
+  readonly apiKey: number
+  readonly clientId: string | null
+}
+
+/** One isolation of this broker. */
+interface Episode {
+  /** When it was first noticed. */
+  readonly sinceMs: number
+  readonly stays: WeakMap<ClientConnection, Stay>
+  /** By address and client id. */
+  readonly refusedUntilMs: Map<string, number>
+}
 
 interface Stay {
   /** When the connection is due to be closed. */
@@ -23,8 +46,7 @@ interface Stay {
 export class ClientRedirects {
   readonly #replicas: Pick<Replicas, 'isolation'>
   readonly #clock: Clock
-  /** When the isolation was first noticed, and the connections that were used since. */
-  #episode: { readonly sinceMs: number; readonly stays: WeakMap<ClientConnection, Stay> } | undefined
+  #episode: Episode | undefined
 
   constructor(ports: { readonly replicas: Pick<Replicas, 'isolation'>; readonly clock: Clock }) {
     this.#replicas = ports.replicas
@@ -32,14 +54,16 @@ export class ClientRedirects {
   }
 
   /** Throws CloseConnection if the request is not to be served. */
-  check(apiKey: number, connection: ClientConnection): void {
+  check({ apiKey, clientId }: RedirectedRequest, connection: ClientConnection): void {
     const isolation = this.#replicas.isolation()
     if (isolation === undefined) {
       this.#episode = undefined
       return
     }
     const nowMs = this.#clock.monotonicMs()
-    const episode = (this.#episode ??= { sinceMs: nowMs, stays: new WeakMap() })
+    const episode = (this.#episode ??= { sinceMs: nowMs, stays: new WeakMap(), refusedUntilMs: new Map() })
+    const client = `${connection.remoteAddress} ${clientId?.slice(0, CLIENT_ID_LENGTH_MAX)}`
+    if (apiKey === ApiKey.ApiVersions && nowMs < (episode.refusedUntilMs.get(client) ?? -Infinity)) throw redirection()
     const usesRecords = recordKeys.has(apiKey)
     if (!usesRecords && !(apiKey === ApiKey.Metadata && isolation === 'cut-off')) return
     const stay = episode.stays.get(connection)
@@ -50,9 +74,16 @@ export class ClientRedirects {
     }
     stay.usedRecords ||= usesRecords
     const seeksLeader = !usesRecords && stay.usedRecords
-    if (!seeksLeader && nowMs < stay.dueMs) return
-    throw new CloseConnection(
-      'should ask other brokers for the leaders: this broker reaches neither the controller nor all in-sync replicas'
-    )
+    if (seeksLeader) {
+      if (episode.refusedUntilMs.size === REFUSED_CLIENTS_MAX) episode.refusedUntilMs.clear()
+      episode.refusedUntilMs.set(client, nowMs + REFUSAL_MS)
+    }
+    if (seeksLeader || nowMs >= stay.dueMs) throw redirection()
   }
+}
+
+function redirection(): CloseConnection {
+  return new CloseConnection(
+    'should ask other brokers for the leaders: this broker reaches neither the controller nor all in-sync replicas'
+  )
 }

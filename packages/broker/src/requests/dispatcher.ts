@@ -144,7 +144,7 @@ export class Dispatcher implements RequestServer {
   private run(call: Call): ResponseFrame | Promise<ResponseFrame> {
     const { api, handler } = call.served
     const { times } = call
-    this.redirects?.check(api.key, call.origin.connection)
+    this.redirects?.check(call.header, call.origin.connection)
     times.startedMs = this.clock.monotonicMs()
     const request = decode(call)
     const context = contextOf(call)

@@ -12,7 +12,7 @@ function closingTimes(isolation: Isolation | undefined, apiKeys: readonly number
   const times: number[] = []
   for (let connection = { ...brokerConnection }; nowMs < 60_000; nowMs += 100) {
     try {
-      for (const apiKey of apiKeys) redirects.check(apiKey, connection)
+      for (const apiKey of apiKeys) redirects.check({ apiKey, clientId: 'app' }, connection)
     } catch (error) {
       if (!(error instanceof CloseConnection)) throw error
       times.push(nowMs)
@@ -39,4 +39,19 @@ test('the last broker keeps the connections of admin tools', () => {
 
 test('a broker that is cut off closes the connection of a producer as soon as that asks for metadata', () => {
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
+})
+
+test('a client that looked for a leader cannot connect for 1.5 s, while other clients can', () => {
+  let nowMs = 0
+  const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
+  const redirects = new ClientRedirects({ replicas: { isolation: () => 'cut-off' }, clock })
+  const connect = (clientId: string) => () =>
+    redirects.check({ apiKey: ApiKey.ApiVersions, clientId }, { ...brokerConnection })
+  redirects.check({ apiKey: ApiKey.Produce, clientId: 'app' }, brokerConnection)
+  expect(() => redirects.check({ apiKey: ApiKey.Metadata, clientId: 'app' }, brokerConnection)).toThrow(CloseConnection)
+  nowMs = 1_499
+  expect(connect('app')).toThrow(CloseConnection)
+  expect(connect('admin')).not.toThrow()
+  nowMs = 1_500
+  expect(connect('app')).not.toThrow()
 })
