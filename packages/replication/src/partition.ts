@@ -110,6 +110,8 @@ export class Partition {
   isNew: boolean
   /** What was appended here as leader since this process has the partition. */
   appendedBytes = 0
+  /** As leader: the epoch since which no other broker has led. */
+  leadingSinceEpoch = 0
   /** The partition was deleted, or its replica moved to another broker. */
   removed = false
   /** As leader: the sessions that push to followers. */
@@ -183,6 +185,7 @@ export class Partition {
 
   /** Leads in the epoch that the metadata names. */
   becomeLeader(): void {
+    if (this.leader === undefined) this.leadingSinceEpoch = this.metadata.leaderEpoch
     const { context, isrChecks, onLeadership } = this.#ports
     const { metadata, openLog: log } = this
     const leader = this.state.becomeLeader(this.#leadership(), this.#position())

@@ -226,6 +226,11 @@ export interface LedLog {
   readonly retentionMs: number
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
+  /**
+   * The leader of `epoch` served the records below `endOffset`. If some of them were lost before this broker began to lead, as in an
+   * unclean election, returns the offset from which this log may have other records.
+   */
+  divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void
   unwatch(watcher: LogWatcher): void
 }

@@ -110,14 +110,12 @@ test('whatever a leader says of a partition, its follower goes on with the other
       for (const each of pushes) {
         // A leader that hears of records which it never had breaks the stream, and the follower opens another.
         while (cluster.liveLinks().length === 0) await cluster.advance(100)
-        cluster
-          .link(2, 1)
-          .follower.inbox.push({
-            push: [{ ...each, handle: 1 } as Push],
-            heartbeat: false,
-            sentMicros: 0,
-            isCutOff: false
-          })
+        cluster.link(2, 1).follower.inbox.push({
+          push: [{ ...each, handle: 1 } as Push],
+          heartbeat: false,
+          sentMicros: 0,
+          isCutOff: false
+        })
         await cluster.settle()
       }
       const next = cluster.append(1, ['c'], { partition: 1 })

@@ -109,6 +109,7 @@ export class SharePartition implements LogWatcher {
       ports,
       key,
       leaderEpoch: log.leaderEpoch,
+      log,
       pauses,
       onSaved: onChange,
       onFenced

@@ -1,8 +1,15 @@
 import { type LeaderEpoch, NO_EPOCH } from '@gregor/base'
-import type { SavedState, SharePartitionKey, StateOutcome } from '@gregor/coordinator'
+import {
+  REPLACES_STATE,
+  type SavedState,
+  type SharePartitionKey,
+  type StateOutcome,
+  type StateSummary
+} from '@gregor/coordinator'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
-import { OffsetSpec } from '@gregor/replication'
+import { type LedLog, OffsetSpec } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
+import { progressBefore, seenEndOffset } from './core/lost-records.ts'
 import { nowOf } from './core/now.ts'
 import { resetTimestamp } from './core/offset-reset.ts'
 import { type GroupRules, readsCommitted } from './core/rules.ts'
@@ -24,6 +31,7 @@ export interface StatePersisterOptions {
   readonly ports: Pick<SharePorts, 'clock' | 'logger' | 'replicas' | 'shareStates'>
   readonly key: SharePartitionKey
   readonly leaderEpoch: LeaderEpoch
+  readonly log: Pick<LedLog, 'divergedAt'>
   readonly pauses: Pauses
   readonly onSaved: () => void
   readonly onFenced: (fencing: Fencing) => void
@@ -54,9 +62,13 @@ export class StatePersister {
   /** The saved state, and where the group begins. Undefined = it is closed or fenced. */
   async load(rules: () => GroupRules): Promise<{ saved: SavedState; startOffset: number } | undefined> {
     const { ports, key, leaderEpoch } = this.#options
-    const saved = await this.#insist(() => ports.shareStates.read(key, leaderEpoch))
+    // The read replaces the epoch of the previous leader.
+    const previous = await this.#insist(() => ports.shareStates.readSummary(key))
+    const read = previous && (await this.#insist(() => ports.shareStates.read(key, leaderEpoch)))
+    if (previous === undefined || read === undefined) return undefined
+    this.#stateEpoch = read.stateEpoch
+    const saved = await this.#withoutLostRecords(read, previous)
     if (saved === undefined) return undefined
-    this.#stateEpoch = saved.stateEpoch
     const startOffset = saved.startOffset >= 0 ? saved.startOffset : await this.#chooseStart(rules())
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
@@ -88,6 +100,24 @@ export class StatePersister {
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const answer of this.#waiting.splice(0)) answer(refusal)
+  }
+
+  /** New records get the offsets of lost ones, and must not count as done. Undefined = it is closed or fenced. */
+  async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
+    const { ports, key, leaderEpoch, log } = this.#options
+    if (previous.leaderEpoch < 0 || previous.stateEpoch !== saved.stateEpoch) return saved
+    const endOffset = seenEndOffset(saved)
+    const fromOffset = log.divergedAt(previous.leaderEpoch, endOffset)
+    if (fromOffset === undefined) return saved
+    ports.logger.warn(
+      { ...key, fromOffset, endOffset },
+      'the log has lost records that a share group had received. The records that now have these offsets will be delivered'
+    )
+    const { stateEpoch } = saved
+    const kept = progressBefore(saved, fromOffset)
+    const change = { ...kept, stateEpoch, leaderEpoch, deliveryCompleteCount: REPLACES_STATE }
+    const outcome = await this.#insist(() => ports.shareStates.write(key, change))
+    return outcome && { ...outcome, ...kept, stateEpoch }
   }
 
   async #saveAll(state: ShareState): Promise<void> {

@@ -63,6 +63,25 @@ describe('where a group begins', () => {
 })
 
 describe('leaders and coordinators that change', () => {
+  test.each([
+    ['0-5', '3-6'],
+    ['0 2 4-5', '1 3-6']
+  ])(
+    'after %s are accepted and the log loses 3 to 5, the new records at these offsets are delivered',
+    async (done, next) => {
+      const leader = new Leader()
+      for (const count of [3, 3]) leader.produce(count)
+      const worker = leader.worker()
+      await worker.take()
+      await worker.settle('accept', done)
+      leader.log.electUnclean(3)
+      leader.produce(4)
+      expect(await worker.take()).toBe(next)
+      leader.log.changeLeader()
+      expect(await worker.take()).toBe(next)
+    }
+  )
+
   test('a new leader knows what was settled, and not the locks', async () => {
     const leader = new Leader()
     leader.produce(6)

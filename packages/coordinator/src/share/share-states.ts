@@ -39,6 +39,12 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
   readonly stateBatches: readonly StateBatch[]
 }
 
+/**
+ * As the `deliveryCompleteCount` of a change: it replaces the state instead of advancing it, because the log has lost records that
+ * the state names. WriteShareGroupState has no field for this. Earlier versions treat it as a late change, which moves nothing back.
+ */
+export const REPLACES_STATE = -2
+
 export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
   /** In any order. Where they overlap, the one that is further on counts. */
   readonly stateBatches: readonly StateBatch[]

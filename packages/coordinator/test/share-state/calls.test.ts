@@ -2,6 +2,7 @@ import { LeaderEpoch } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { shareStateCodec } from '../../src/share/coordinator/record-codec.ts'
+import { REPLACES_STATE } from '../../src/share/share-states.ts'
 import { batch, keyOf, ShareStateStory } from '../support/share-state-story.ts'
 
 const key = keyOf()
@@ -50,6 +51,15 @@ describe('initialize', () => {
     story.log.refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
     for (const { errorCode } of await Promise.all(attempts)) expect(errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   })
+})
+
+test('a change that replaces the state moves it back, also at the next coordinator', async () => {
+  const story = await ShareStateStory.inUse()
+  await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
+  await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })
+  await story.failOver()
+  expect(await story.coordinator.readSummary(key)).toMatchObject({ startOffset: 20, deliveryCompleteCount: 3 })
+  expect(await story.read(6)).toMatchObject({ stateEpoch: 1, startOffset: 20, stateBatches: [batch(22, 24, 2)] })
 })
 
 describe('fencing', () => {

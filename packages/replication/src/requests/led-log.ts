@@ -1,4 +1,4 @@
-import { Offset } from '@gregor/base'
+import { LeaderEpoch, Offset } from '@gregor/base'
 import type { Led } from '../hosted-partitions.ts'
 import type { LedLog } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
@@ -20,6 +20,11 @@ export function ledLogOf({ partition, leader, log }: Led): LedLog {
     },
     readableEnd: (readCommitted) => readableEnd(log, readCommitted),
     bytesBetween: (from, to) => log.bytesBetween(Offset(Math.max(from, log.logStartOffset)), Offset(to)),
+    divergedAt(epoch, endOffset) {
+      const since = partition.leadingSinceEpoch
+      const startAfter = (earlier: number) => log.nextEpoch(LeaderEpoch(earlier))?.startOffset ?? log.logEndOffset
+      return epoch < since && endOffset > startAfter(since - 1) ? startAfter(epoch) : undefined
+    },
     watch: (watcher) => partition.watch(watcher),
     unwatch: (watcher) => partition.fetches.delete(watcher)
   }

@@ -26,6 +26,8 @@ export class MemoryLog {
   retentionMs = 604_800_000
   endOffset = 0
   leaderEpoch = 1
+  /** The end of the log when the present leader was elected. */
+  #electedAt = 0
   leads = true
   reads = 0
   readonly watchers = new Set<LogWatcher>()
@@ -70,7 +72,15 @@ export class MemoryLog {
   changeLeader(): void {
     this.loseLeadership()
     this.leaderEpoch += 2
+    this.#electedAt = this.endOffset
     this.leads = true
+  }
+
+  /** A replica leads that lacks the batches from `offset` on. */
+  electUnclean(offset: number): void {
+    this.batches = this.batches.filter((batch) => baseOffsetOf(batch) < offset)
+    this.endOffset = offset
+    this.changeLeader()
   }
 
   readableEnd(readCommitted: boolean): Offset {
@@ -95,6 +105,8 @@ export class MemoryLog {
       },
       readableEnd: (readCommitted) => this.readableEnd(readCommitted),
       bytesBetween: (from, to) => Buffer.concat(this.#between(from, to)).length,
+      divergedAt: (epoch, endOffset) =>
+        epoch < this.leaderEpoch && endOffset > this.#electedAt ? Offset(this.#electedAt) : undefined,
       watch: (watcher) => void this.watchers.add(watcher),
       unwatch: (watcher) => void this.watchers.delete(watcher)
     })

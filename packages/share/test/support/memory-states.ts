@@ -1,11 +1,12 @@
-import type {
-  SavedState,
-  SharePartitionKey,
-  ShareStates,
-  StateBatch,
-  StateChange,
-  StateOutcome,
-  StateSummary
+import {
+  REPLACES_STATE,
+  type SavedState,
+  type SharePartitionKey,
+  type ShareStates,
+  type StateBatch,
+  type StateChange,
+  type StateOutcome,
+  type StateSummary
 } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'
 
@@ -75,6 +76,7 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
     this.writes.push(change)
     const { startOffset, deliveryCompleteCount } = change
     const { records } = Object.assign(this.of(key), { startOffset, deliveryCompleteCount })
+    if (deliveryCompleteCount === REPLACES_STATE) records.clear()
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of change.stateBatches) {
       for (let offset = firstOffset; offset <= lastOffset; offset++)
         records.set(offset, { deliveryState, deliveryCount })

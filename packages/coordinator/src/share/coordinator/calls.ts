@@ -3,9 +3,16 @@ import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-va
 import { coordinatorAppendError } from '../../runtime/append-outcome.ts'
 import type { RequestId } from '../../runtime/core.ts'
 import { shareKeyName, withoutState } from '../share-key.ts'
-import type { SavedState, SharePartitionKey, StateChange, StateOutcome } from '../share-states.ts'
+import {
+  DeliveryState,
+  REPLACES_STATE,
+  type SavedState,
+  type SharePartitionKey,
+  type StateChange,
+  type StateOutcome
+} from '../share-states.ts'
 import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
-import { isValidBatch } from './ranges.ts'
+import { isValidBatch, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import {
   isSnapshotDue,
@@ -73,6 +80,9 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   if (state === undefined) return respond(requestId, whyMissing(shard, key))
   const refusal = checkChange(state, change)
   if (refusal !== undefined) return respond(requestId, refusal)
+  if (change.deliveryCompleteCount === REPLACES_STATE) {
+    return [save(shard, snapshotOf(replaced(state, change), now.wallMs), requestId, success)]
+  }
   const value = updateOf(state, change)
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
@@ -117,6 +127,23 @@ function checkChange(state: StoredState, change: StateChange): Refusal | undefin
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader
   if (change.stateEpoch !== state.origin.stateEpoch || state.leaderEpoch < 0) return newerState
   return change.stateBatches.every(isValidBatch) ? undefined : invalidBatch
+}
+
+function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }: StateChange): StoredState {
+  const doneCount = stateBatches
+    .filter(
+      ({ deliveryState }) => deliveryState === DeliveryState.acknowledged || deliveryState === DeliveryState.archived
+    )
+    .reduce((count, { firstOffset, lastOffset }) => count + lastOffset - firstOffset + 1, 0)
+  const deliveryCompleteCount = Math.min(doneCount, 2 ** 31 - 1)
+  return {
+    ...state,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    ranges: toRanges(stateBatches),
+    unmerged: undefined
+  }
 }
 
 /** A late change moves nothing back. The count of done records belongs to its start offset, and only grows with it fixed. */

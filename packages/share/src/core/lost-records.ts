@@ -1,0 +1,17 @@
+import type { SavedState } from '@gregor/coordinator'
+
+type Progress = Pick<SavedState, 'startOffset' | 'stateBatches'>
+
+/** The offset after the last record that the group has seen. */
+export const seenEndOffset = ({ startOffset, stateBatches }: Progress): number =>
+  Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -1) + 1)
+
+/** The progress without the records from `offset` on, which then count as never delivered. */
+export function progressBefore({ startOffset, stateBatches }: Progress, offset: number): Progress {
+  return {
+    startOffset: Math.min(startOffset, offset),
+    stateBatches: stateBatches
+      .filter(({ firstOffset }) => firstOffset < offset)
+      .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, offset - 1) }))
+  }
+}
