@@ -1,0 +1,164 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { expect } from '@jest/globals'
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { batchesOf, buildRecordBatch, isControl, isTransactional, recordsOf } from '@gregor/protocol'
+import { FetchApi, type AbortedTransaction } from '@gregor/protocol/messages/fetch'
+import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { type Client, ok } from './client.ts'
+
+export interface Message {
+  readonly key: string
+  /** Null is a tombstone. */
+  readonly value: string | null
+}
+
+export interface Entry extends Message {
+  readonly partition: number
+  readonly offset: number
+}
+
+export interface Producer {
+  readonly transactionalId?: string
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
+const identity = ({ partition, offset, key, value }: Entry): string => `${partition}@${offset} ${key} ${value}`
+
+/** `count` messages with the keys `key-0` and so on, and values of about `bytes`. */
+export const messages = (label: string, count: number, bytes = 200): Message[] =>
+  Array.from({ length: count }, (_, index) => ({ key: `key-${index}`, value: `${label}-${index} `.padEnd(bytes, '.') }))
+
+/** Writes to a topic, remembers what was acknowledged at which offset, and compares that with what the topic serves. */
+export class Ledger {
+  readonly client: Client
+  readonly topic: string
+  readonly partitions: number
+  /** In the order of their acknowledgement. */
+  entries: Entry[] = []
+  readonly #losable = new Set<string>()
+
+  constructor(client: Client, topic: string, partitions = 1) {
+    this.client = client
+    this.topic = topic
+    this.partitions = partitions
+  }
+
+  /** Writes one batch to each partition. */
+  async write(batch: readonly Message[]): Promise<void> {
+    const producer = await this.client.atAny('getting a producer id', async (connection) =>
+      ok(await connection.request(InitProducerIdApi, 4, { transactionalId: null, transactionTimeoutMs: -1 }))
+    )
+    for (let partition = 0; partition < this.partitions; partition++) {
+      const acknowledged = await this.send(producer, batch, partition)
+      this.entries.push(...acknowledged)
+    }
+  }
+
+  /** Sends the first batch of a producer with `acks=all`. The caller decides whether the entries count. */
+  async send(producer: Producer, batch: readonly Message[], partition = 0): Promise<Entry[]> {
+    const { transactionalId = null, producerId, producerEpoch } = producer
+    const records = buildRecordBatch({
+      producerId,
+      producerEpoch,
+      baseSequence: 0,
+      transactional: transactionalId !== null,
+      records: batch.map(({ key, value }) => ({
+        key: Buffer.from(key),
+        value: value === null ? null : Buffer.from(value),
+        timestamp: Date.now()
+      }))
+    })
+    const topicData = [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitionData: [{ index: partition, records }] }]
+    const { baseOffset } = await this.client.atLeader(this.topic, partition, async (connection) => {
+      const request = { transactionalId, acks: -1, timeoutMs: 10_000, topicData }
+      return ok((await connection.request(ProduceApi, 9, request)).responses[0]!.partitionResponses[0]!)
+    })
+    return batch.map((message, index) => ({ ...message, partition, offset: baseOffset + index }))
+  }
+
+  /** Runs `work` while small batches are written all the time. */
+  async underLoad(work: () => Promise<void>): Promise<void> {
+    const load = { running: true }
+    const writer = async (): Promise<void> => {
+      for (let round = 0; load.running; round++) {
+        await this.write(messages(`load-${round}`, 1))
+        await pause(200)
+      }
+    }
+    const results = await Promise.allSettled([work().finally(() => (load.running = false)), writer()])
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+  }
+
+  /** The entries after the first `count` may be gone from now on. Any that remain must still be at their offsets. */
+  acceptLossAfter(count: number): void {
+    for (const entry of this.entries.splice(count)) this.#losable.add(identity(entry))
+  }
+
+  /** What a `read_committed` consumer gets from the start of each partition, without the entries that may be lost. */
+  async read(): Promise<Entry[]> {
+    const indexes = Array.from({ length: this.partitions }, (_, index) => index)
+    const found = await Promise.all(indexes.map((partition) => this.#readPartition(partition)))
+    return found.flat().filter((entry) => !this.#losable.has(identity(entry)))
+  }
+
+  /** The topic must serve exactly the acknowledged entries. */
+  async check(): Promise<void> {
+    const expected = this.entries.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
+    expectSameEntries(await this.read(), expected)
+  }
+
+  async #readPartition(partition: number): Promise<Entry[]> {
+    const { client, topic } = this
+    const found: Entry[] = []
+    let next = await client.offset(topic, 'start', { partition })
+    const end = await client.offset(topic, 'end', { partition, committed: true })
+    while (next < end) {
+      const partitions = [{ partition, fetchOffset: next, partitionMaxBytes: 1 << 20 }]
+      const topics = [{ topic, topicId: ZERO_TOPIC_ID, partitions }]
+      const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 1, topics }
+      const { records, abortedTransactions } = await client.atLeader(topic, partition, async (connection) => {
+        const data = ok((await connection.request(FetchApi, 12, request)).responses[0]!.partitions[0]!)
+        if (data.records === null || data.records.length === 0) throw new Error(`no records at offset ${next}`)
+        return { ...data, records: data.records }
+      })
+      found.push(
+        ...committedEntries(records, partition, abortedTransactions ?? []).filter(({ offset }) => offset >= next)
+      )
+      next = [...batchesOf(records)].at(-1)!.lastOffset + 1
+    }
+    return found
+  }
+}
+
+/** Reports the first differences only, because a diff of thousands of records is unreadable. */
+export function expectSameEntries(actual: readonly Entry[], expected: readonly Entry[]): void {
+  const sample = (these: readonly Entry[], those: readonly Entry[]): string[] => {
+    const known = new Set(those.map(identity))
+    const differing = these.map(identity).filter((text) => !known.has(text))
+    return differing.slice(0, 3).map((text) => `${text.slice(0, 50)} (one of ${differing.length})`)
+  }
+  expect({ missing: sample(expected, actual), unexpected: sample(actual, expected), count: actual.length }).toEqual({
+    missing: [],
+    unexpected: [],
+    count: expected.length
+  })
+}
+
+/** Leaves out markers and aborted transactions (KIP-98). */
+export function committedEntries(bytes: Buffer, partition: number, aborted: readonly AbortedTransaction[]): Entry[] {
+  const waiting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset)
+  const aborting = new Set<number>()
+  const entries: Entry[] = []
+  for (const { position, producerId, lastOffset, attributes } of batchesOf(bytes)) {
+    while (waiting.length > 0 && waiting[0]!.firstOffset <= lastOffset) aborting.add(waiting.shift()!.producerId)
+    if (isControl(attributes)) aborting.delete(producerId)
+    else if (!isTransactional(attributes) || !aborting.has(producerId)) {
+      for (const { offset, key, value } of recordsOf(bytes, { at: position, decompressedBytesMax: 1 << 26 })) {
+        entries.push({ partition, offset, key: String(key), value: value?.toString() ?? null })
+      }
+    }
+  }
+  return entries
+}

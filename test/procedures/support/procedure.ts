@@ -1,0 +1,74 @@
+import { afterAll, beforeAll, test } from '@jest/globals'
+import { activeController } from '../../support/cluster.ts'
+import { retry, type TopicSpec } from './client.ts'
+import { commitOffsets, expectOffsets } from './group-offsets.ts'
+import { Ledger, messages } from './ledger.ts'
+import { Site, type SiteOptions } from './site.ts'
+
+const PROCEDURE_TIMEOUT_MS = 600_000
+
+/** What a procedure works with. */
+export interface Stage {
+  readonly site: Site
+  /** A topic of six partitions with three replicas, in which 100 groups have offsets. It lasts for all procedures of a cluster. */
+  readonly orders: Ledger
+  /** Creates a topic with some records. It is checked together with `orders`, and deleted after the procedure. */
+  readonly createTopic: (name: string, replicas: readonly number[], configs?: TopicSpec['configs']) => Promise<Ledger>
+  /** Chooses the node that is killed after the procedure. By default that is the active controller. */
+  readonly killAfterwards: (id: number) => void
+}
+
+/** `pages`: the sections of operations.md and the runbooks that the test follows, as `test/tidy` expects them. */
+export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
+
+/**
+ * Starts a cluster for the enclosing `describe`, and returns the function that declares its tests. Each test carries out a
+ * procedure, waits until doctor finds nothing wrong, and kills one more node. The cluster must then take writes, serve every
+ * acknowledged record and committed offset, and change its metadata.
+ */
+export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions = () => ({})): Procedure {
+  let site: Site
+  let orders: Ledger
+  let count = 0
+
+  beforeAll(async () => {
+    site = await Site.start(await options())
+    orders = new Ledger(site.client, 'orders', 6)
+    await site.client.createTopic('orders', { partitions: 6 })
+    await orders.write(messages('first', 100))
+    await commitOffsets(site.client, 'orders', 0)
+  }, PROCEDURE_TIMEOUT_MS)
+  afterAll(() => site?.cluster.dispose())
+
+  async function carryOut(steps: (stage: Stage) => Promise<void>): Promise<void> {
+    const ledgers: Ledger[] = []
+    let victim: number | undefined
+    const createTopic: Stage['createTopic'] = async (name, replicas, configs = {}) => {
+      const ledger = new Ledger(site.client, name)
+      ledgers.push(ledger)
+      await site.client.createTopic(name, { partitions: [replicas], configs })
+      await ledger.write(messages('first', 100))
+      return ledger
+    }
+    await site.untilInSync()
+    await steps({ site, orders, createTopic, killAfterwards: (id) => (victim = id) })
+    await site.untilHealthy()
+
+    victim ??= await retry('finding the active controller', () => activeController(site.cluster.layout))
+    await site.kill(victim)
+    for (const ledger of [orders, ...ledgers]) {
+      await ledger.write(messages('last', 10))
+      await ledger.check()
+    }
+    await expectOffsets(site.client, 'orders', 0)
+    // A change of the metadata needs a majority of the voters.
+    const change = [`configs set topic orders`, `retention.ms=${604_800_000 + ++count}`] as const
+    await retry('changing a config', () => site.gregor(...change))
+    if (ledgers.length > 0) await site.gregor('topics delete', ...ledgers.map(({ topic }) => topic))
+    await site.start(victim)
+  }
+
+  return (pages, title, steps) => {
+    test(`${pages.join(', ')}: ${title}`, () => site.explainFailure(() => carryOut(steps)), PROCEDURE_TIMEOUT_MS)
+  }
+}

@@ -1,0 +1,214 @@
+// Runbooks whose remedy changes a topic, a transaction, a queue or the bucket.
+import { afterAll, describe, expect } from '@jest/globals'
+import { listAll } from '@gregor/tier'
+import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { retry } from './support/client.ts'
+import { type Ledger, messages } from './support/ledger.ts'
+import { proceduresOn, type Stage } from './support/procedure.ts'
+import { acceptJobs } from './support/share-worker.ts'
+import { beginTransaction } from './support/transaction.ts'
+
+describe('replicas', () => {
+  const procedure = proceduresOn()
+
+  /** Leaves a partition without a leader. Broker 2 runs, and lacks what `write` wrote. */
+  async function loseInSyncReplicas({ site }: Stage, ledger: Ledger, write: () => Promise<void>): Promise<void> {
+    await site.untilInSync()
+    await site.stop(2)
+    const count = ledger.entries.length
+    await write()
+    await site.kill(4, 1)
+    await site.start(2)
+    await site.untilLeads(-1, [ledger.topic])
+    await site.untilReported(`why ${ledger.topic}-0`, /offline|no leader/)
+    ledger.acceptLossAfter(count)
+  }
+
+  procedure(
+    ['under-min-isr.md', 'produce-fails.md'],
+    'writes continue with a lower min.insync.replicas',
+    async (stage) => {
+      const { site, createTopic, killAfterwards } = stage
+      await site.start(4)
+      const pair = await createTopic('pair', [1, 4])
+      await site.kill(4)
+      await site.untilReported('why pair-0', /min\.insync\.replicas/)
+      await site.gregor('configs set topic pair min.insync.replicas=1')
+      await pair.write(messages('alone', 100))
+      await site.start(4)
+      await site.gregor('configs unset topic pair min.insync.replicas')
+      killAfterwards(2)
+    }
+  )
+
+  procedure(['flush-slow.md'], 'a topic is acknowledged from the page cache', async ({ site, createTopic }) => {
+    const cached = await createTopic('cached', [1, 2, 3])
+    await cached.underLoad(async () => void (await site.gregor('configs set topic cached flush.before.ack=false')))
+  })
+
+  procedure(['offline-partitions.md'], 'an eligible replica is started, and nothing is lost', async (stage) => {
+    const { site, createTopic } = stage
+    const ledger = await createTopic('eligible', [4, 1, 2])
+    await site.stop(2)
+    await ledger.write(messages('later', 100))
+    await site.stop(4)
+    await site.kill(1)
+    await site.start(2)
+    await site.untilLeads(-1, ['eligible'])
+    await site.start(4)
+    await site.untilLeads(4, ['eligible'])
+    await site.start(1)
+  })
+
+  procedure(
+    ['log-failed.md', 'unclean-election.md'],
+    'unclean elections are allowed until a replica leads',
+    async (stage) => {
+      const { site, createTopic } = stage
+      const ledger = await createTopic('allowed', [4, 1, 2])
+      await loseInSyncReplicas(stage, ledger, () => ledger.write(messages('lost', 100)))
+      await site.gregor('configs set topic allowed unclean.leader.election.enable=true')
+      await site.untilLeads(2, ['allowed'])
+      await site.gregor('configs set topic allowed unclean.leader.election.enable=false')
+      await site.start(4, 1)
+    }
+  )
+
+  procedure(
+    ['offline-partitions.md', 'transaction-hangs.md'],
+    'an unclean election loses the marker of a transaction, which is then aborted by hand',
+    async (stage) => {
+      const { site, createTopic } = stage
+      const ledger = await createTopic('hanging', [4, 1, 2])
+      const transaction = await beginTransaction(ledger, 'hanging', messages('hanging', 10))
+      const { offset } = transaction.entries[0]!
+      await loseInSyncReplicas(stage, ledger, async () => {
+        await transaction.end('abort')
+        const described = () => site.kafka('kafka-transactions', 'describe --transactional-id hanging')
+        await retry('aborting', async () => expect(await described()).toContain('CompleteAbort'), 300)
+      })
+      await site.electUnclean('hanging', 2)
+      await site.start(4, 1)
+      await site.untilLeads(4, ['hanging'])
+      expect(await site.client.offset('hanging', 'end', { committed: true })).toBe(offset)
+      const partition = '--topic hanging --partition 0'
+      expect(await site.kafka('kafka-transactions', `describe-producers ${partition}`)).toMatch(
+        new RegExp(`\\s${offset}\\s*$`, 'm')
+      )
+      expect(await site.kafka('kafka-transactions', 'find-hanging --broker-id 4 --max-transaction-timeout 0')).toMatch(
+        /^hanging/m
+      )
+      await site.kafka('kafka-transactions', `abort ${partition} --start-offset ${offset}`)
+    }
+  )
+})
+
+describe('queues and the bucket', () => {
+  let store: TestStore
+  const procedure = proceduresOn(async () => {
+    store = await startTestStore()
+    return { settings: () => store.settings }
+  })
+  afterAll(() => store?.dispose())
+  const tiered = { 'remote.storage.enable': true, 'local.retention.ms': 1000 }
+
+  const untilOnlyInBucket = ({ client, topic, entries }: Ledger) =>
+    retry('uploading', async () =>
+      expect(await client.offset(topic, 'localStart')).toBeGreaterThan(entries.at(-1)!.offset)
+    )
+
+  procedure(
+    ['dead-letters-dropped.md'],
+    'the dead-letter topic is created, and dropped jobs are repeated',
+    async (stage) => {
+      const { site, createTopic } = stage
+      await createTopic('jobs', [1, 2, 3])
+      await site.gregor(
+        'configs set group jobs share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs'
+      )
+      const reject = () => site.gregor('queue work jobs --count 1 -- sh -c', 'exit 65')
+      await reject()
+      const isLogged = async () =>
+        expect(site.cluster.output.some(({ line }) => line.includes('dead letters are dropped'))).toBe(true)
+      await retry('dropping the letter', isLogged)
+      await site.gregor('topics create dlq.jobs --config errors.deadletterqueue.group.enable=true')
+      await retry(
+        'moving the group',
+        () => site.gregor('groups reset-offsets jobs --topic jobs --to-earliest --execute'),
+        500
+      )
+      await reject()
+      await site.untilReported('queue dead jobs', /jobs-0@0/)
+      await site.gregor('topics delete dlq.jobs')
+      await retry('deleting the group', () => site.gregor('groups delete jobs'), 500)
+    }
+  )
+
+  procedure(
+    ['queue-expires.md', 'queue-stalled.md'],
+    'retention is raised, and workers finish the jobs',
+    async (stage) => {
+      const { site, createTopic } = stage
+      const { entries } = await createTopic('backlog', [1, 2, 3], { 'retention.ms': 3_600_000 })
+      await site.gregor('configs set group backlog share.auto.offset.reset=earliest')
+      const delivered = new Set<number>()
+      const work = (count: number) =>
+        retry('working', async () => {
+          for (const { job } of await acceptJobs(site.client, 'backlog', count - delivered.size))
+            delivered.add(job.offset)
+          expect(delivered.size).toBe(count)
+        })
+      await work(10)
+      await site.untilReported('groups describe backlog', /\b90\b/)
+      await site.untilReported('why --group backlog', /backlog-0/)
+      await site.untilReported('why backlog-0@50 --group backlog', /backlog-0@50/)
+      await site.gregor('configs set topic backlog retention.ms=604800000')
+      await work(entries.length)
+      await retry('deleting the group', () => site.gregor('groups delete backlog'), 500)
+    }
+  )
+
+  procedure(
+    ['keep-old-records-in-a-bucket', 'bucket-fails.md', 'uploads-behind.md'],
+    'uploads catch up after the store was unavailable',
+    async ({ site, createTopic }) => {
+      const ledger = await createTopic('outage', [1, 2, 3], tiered)
+      await untilOnlyInBucket(ledger)
+      await store.kill()
+      await ledger.write(messages('waiting', 100))
+      await site.untilReported('doctor', /bucket/)
+      await store.start()
+      await untilOnlyInBucket(ledger)
+    }
+  )
+
+  procedure(['bucket-fails.md'], 'wrong keys are replaced', async ({ site, createTopic }) => {
+    const ledger = await createTopic('forbidden', [1, 2, 3], tiered)
+    site.edit(1, { 'gregor.tier.secret.access.key': 'outdated' })
+    await site.stop(1)
+    await site.start(1)
+    await site.untilLeads(1, ['forbidden'])
+    await ledger.write(messages('waiting', 100))
+    await site.untilReported('doctor', /bucket/)
+    site.edit(1, store.settings)
+    await site.restart(1)
+    await untilOnlyInBucket(ledger)
+  })
+
+  procedure(['bucket-fails.md'], 'the records of lost objects are given up, and uploads continue', async (stage) => {
+    const { site, createTopic } = stage
+    const ledger = await createTopic('missing', [1, 2, 3], tiered)
+    await untilOnlyInBucket(ledger)
+    const { topicId } = await site.client.describe('missing')
+    for (const { key } of await listAll(store.bucket, ''))
+      if (key.includes(`${topicId}/0/`)) await store.bucket.delete(key)
+    await site.stop(1)
+    await site.start(1)
+    await site.untilLeads(1, ['missing'])
+    await site.untilReported('why missing-0', /lacks|missing from/)
+    await site.gregor(`topics trim missing --before ${ledger.entries.length}`)
+    ledger.entries = []
+    await ledger.write(messages('later', 100))
+    await untilOnlyInBucket(ledger)
+  })
+})

@@ -1,0 +1,34 @@
+// A new section of operations.md or a new runbook needs a test in test/procedures, or a reason here.
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { repository } from '../support/sources.ts'
+
+const read = (...path: readonly string[]): string => readFileSync(join(repository, ...path), 'utf8')
+
+const elsewhere: Readonly<Record<string, string>> = {
+  'plan-a-cluster': 'It has no steps.',
+  'install-with-systemd': 'test/deploy/systemd.test.ts installs the unit, and kills its broker.',
+  'run-in-containers': 'test/compose starts the containers, and kills them.',
+  'install-in-kubernetes': 'It needs a Kubernetes cluster. test/deploy/kubernetes.test.ts only checks the manifests.'
+}
+
+const sections = [...read('docs', 'operations.md').matchAll(/^## (.*)$/gm)].map(([, title]) =>
+  title!.toLowerCase().replaceAll(' ', '-')
+)
+const pages = [...sections, ...readdirSync(join(repository, 'docs', 'runbooks'))]
+
+/** The first argument of each call of `procedure`. */
+const followed = readdirSync(join(repository, 'test', 'procedures'))
+  .filter((name) => name.endsWith('.test.ts'))
+  .flatMap((name) => [...read('test', 'procedures', name).matchAll(/\bprocedure\(\s*\[([^\]]*)\]/g)])
+  .flatMap(([, list]) => [...list!.matchAll(/'([^']+)'/g)].map(([, page]) => page!))
+
+test('every section of operations.md and every runbook is followed by a test', () => {
+  expect(pages.length).toBeGreaterThan(40)
+  expect(pages.filter((page) => !followed.includes(page) && !Object.hasOwn(elsewhere, page))).toEqual([])
+})
+
+test('the tests name only sections and runbooks that exist', () => {
+  expect([...followed, ...Object.keys(elsewhere)].filter((page) => !pages.includes(page))).toEqual([])
+})
