@@ -1,0 +1,214 @@
+import { expect } from '@jest/globals'
+import { type Client, type Configs, retry } from '../procedures/support/client.ts'
+import { commitOffsets, expectOffsets } from '../procedures/support/group-offsets.ts'
+import { type Entry, expectSameEntries, Ledger, messages } from '../procedures/support/ledger.ts'
+import { acceptJobs, type Delivery, startOffsetOf } from '../procedures/support/share-worker.ts'
+import { beginTransaction, type OpenTransaction, writeTransactions } from '../procedures/support/transaction.ts'
+import type { KafkaFolders } from './kafka-folders.ts'
+
+/** A topic of one partition in some state, and a model of what it must serve. */
+export abstract class State {
+  readonly ledger: Ledger
+  protected readonly client: Client
+  protected readonly configs: Configs = {}
+  #savedCount = 0
+
+  constructor(client: Client, topic: string) {
+    this.client = client
+    this.ledger = new Ledger(client, topic)
+  }
+
+  get topic(): string {
+    return this.ledger.topic
+  }
+
+  create(): Promise<void> {
+    return this.client.createTopic(this.topic, { partitions: [[1, 2, 3]], configs: this.configs })
+  }
+
+  /** Writes records, and waits until the partition is in its state with them. */
+  abstract fill(label: string): Promise<void>
+
+  check(): Promise<void> {
+    return this.ledger.check()
+  }
+
+  /** Notes the point to which an event may set the partition back. */
+  save(): void {
+    this.#savedCount = this.ledger.entries.length
+  }
+
+  /** Records after that point may be lost. With `everything`, the state of groups is set back too. */
+  setBack(_what: 'records' | 'everything'): void {
+    this.ledger.acceptLossAfter(this.#savedCount)
+  }
+
+  /** Does what the topic's clients do when it has a new leader. */
+  async reconnect(): Promise<void> {}
+
+  /** The topic was deleted: none of its records may appear again. */
+  forget(): void {
+    this.ledger.entries = []
+  }
+}
+
+export class Tiered extends State {
+  protected override readonly configs = { 'remote.storage.enable': true, 'local.retention.ms': 1000 }
+
+  async fill(label: string): Promise<void> {
+    for (let batch = 0; batch < 4; batch++) await this.ledger.write(messages(`${label}-${batch}`, 500, 1000))
+    const last = this.ledger.entries.at(-1)!.offset
+    await retry('removing the local copy', async () =>
+      expect(await this.client.offset(this.topic, 'localStart')).toBeGreaterThan(last)
+    )
+  }
+}
+
+export class Compacted extends State {
+  protected override readonly configs = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 1000 }
+
+  async fill(label: string): Promise<void> {
+    const kept = messages(label, 300).map(({ key, value }) => ({ key: `${label}-${key}`, value }))
+    await this.ledger.write([...kept, ...messages(`${label}-outdated`, 300)])
+    const tombstones = kept.slice(0, 30).map(({ key }) => ({ key, value: null }))
+    await this.ledger.write([...messages(label, 300), ...tombstones])
+    const isCompacted = async (): Promise<void> => {
+      // In b19deae7, only a later record closes the active segment.
+      await this.ledger.write([{ key: `tick-${this.ledger.entries.length}-${label}`, value: '' }])
+      await this.check()
+    }
+    await retry('compaction', isCompacted, 600)
+  }
+
+  /** Only the last record of each key is served. */
+  override async check(): Promise<void> {
+    const last = new Map(this.ledger.entries.map((entry) => [entry.key, entry]))
+    expectSameEntries(await this.ledger.read(), [...last.values()])
+  }
+}
+
+/** One transaction stays open from the first records until the first check. */
+export class Transactional extends State {
+  #open: OpenTransaction | undefined
+  #hasOpened = false
+  #isOpenInTopic = false
+
+  async fill(label: string): Promise<void> {
+    await writeTransactions(this.ledger, label, messages(label, 200))
+    if (this.#hasOpened) return
+    this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
+    this.#hasOpened = this.#isOpenInTopic = true
+  }
+
+  override async check(): Promise<void> {
+    if (this.#open !== undefined) await this.#commit(this.#open)
+    await super.check()
+  }
+
+  override forget(): void {
+    super.forget()
+    this.#isOpenInTopic = false
+  }
+
+  async #commit(open: OpenTransaction): Promise<void> {
+    const stableOffset = () => this.client.offset(this.topic, 'end', { committed: true })
+    if (this.#isOpenInTopic) {
+      expect(await stableOffset()).toBe(open.entries[0]!.offset)
+      this.ledger.entries.push(...open.entries)
+    }
+    this.#open = undefined
+    await open.end('commit')
+    await retry('ending all transactions', async () =>
+      expect(await stableOffset()).toBe(await this.client.offset(this.topic, 'end'))
+    )
+  }
+}
+
+const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
+
+/** Workers lag by 40 jobs, until a check makes them finish. */
+export class Queue extends State {
+  #delivered = new Set<string>()
+  #accepted = new Set<string>()
+  #saved = { delivered: new Set<string>(), accepted: new Set<string>() }
+  readonly #repeated: string[] = []
+
+  async fill(label: string): Promise<void> {
+    await this.ledger.write(messages(label, 200))
+    // Jobs that were skipped are reported by the check, so that the other cells of the event are not affected.
+    await this.#work(40, 10)
+  }
+
+  override async check(): Promise<void> {
+    await super.check()
+    await this.#work(0, 30)
+    expect({ skipped: this.#waiting().map(jobName), repeated: this.#repeated }).toEqual({ skipped: [], repeated: [] })
+  }
+
+  /** Fetches until the leader has loaded the state of the group. */
+  override async reconnect(): Promise<void> {
+    await retry('loading the share partition', async () => {
+      this.#note(await acceptJobs(this.client, this.topic, 1))
+      expect(await startOffsetOf(this.client, this.topic)).toBeLessThanOrEqual(this.ledger.entries.length)
+    })
+  }
+
+  override save(): void {
+    super.save()
+    this.#saved = { delivered: new Set(this.#delivered), accepted: new Set(this.#accepted) }
+  }
+
+  override setBack(what: 'records' | 'everything'): void {
+    super.setBack(what)
+    if (what === 'everything') [this.#delivered, this.#accepted] = [this.#saved.delivered, this.#saved.accepted]
+  }
+
+  #waiting(): Entry[] {
+    return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
+  }
+
+  /** Accepts jobs until `left` are waiting, or too many fetches in a row were empty. */
+  async #work(left: number, emptyFetchesMax: number): Promise<void> {
+    for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
+      const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)
+      empty = deliveries.length === 0 ? empty + 1 : 0
+      this.#note(deliveries)
+    }
+  }
+
+  #note(deliveries: readonly Delivery[]): void {
+    for (const { job, confirmed } of deliveries) {
+      if (this.#accepted.has(jobName(job))) this.#repeated.push(jobName(job))
+      this.#delivered.add(jobName(job))
+      if (confirmed) this.#accepted.add(jobName(job))
+    }
+  }
+}
+
+/** The topic and the offsets of its groups come from Apache Kafka. */
+export class Migrated extends State {
+  #firstOffset: number | undefined
+
+  constructor(client: Client, kafka: KafkaFolders) {
+    super(client, 'migrated')
+    this.ledger.entries = [...kafka.entries]
+    this.#firstOffset = kafka.firstOffset
+  }
+
+  fill(label: string): Promise<void> {
+    return this.ledger.write(messages(label, 200))
+  }
+
+  /** The first check sees Kafka's offsets. Later ones see those that the check before has committed. */
+  override async check(): Promise<void> {
+    await super.check()
+    await expectOffsets(this.client, this.topic, this.#firstOffset)
+    this.#firstOffset = (this.#firstOffset ?? 0) + 1
+    await commitOffsets(this.client, this.topic, this.#firstOffset)
+  }
+
+  override forget(): void {
+    super.forget()
+    this.#firstOffset = undefined
+  }
+}
