@@ -2,6 +2,7 @@ import { invariant } from '@gregor/base'
 import type { PeerLimits } from '../limits.ts'
 import type { PeerStream, StreamEnd } from '../peer-stream.ts'
 import type { PreparedMessage } from '../wire/codec.ts'
+import { compressedMessage } from '../wire/message-frames.ts'
 import type { MessagePipe } from './message-pipe.ts'
 import type { StreamMeter } from './meters.ts'
 
@@ -17,8 +18,8 @@ interface Options<Outgoing, Incoming> {
   readonly meter: StreamMeter
   /** Ends the duplex gracefully: what was sent is still delivered. */
   readonly closeDuplex: () => void
-  /** Ends the duplex at once, with a reason for the peer. */
-  readonly breakDuplex: (message: string) => void
+  /** Ends the duplex at once, with a reason for the peer. `isUnsupported`: the peer used an optional feature of gRPC. */
+  readonly breakDuplex: (message: string, isUnsupported: boolean) => void
 }
 
 /**
@@ -85,7 +86,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     if (this.#end !== undefined) return this.#report(this.#end)
     this.#options.pipe.read({
       onMessage: (bytes) => this.#receive(bytes),
-      onUnreadable: (what) => this.#break(`${this.#options.peer} sent ${what}`)
+      onUnreadable: (what) => this.#break(`${this.#options.peer} sent ${what}`, what === compressedMessage)
     })
   }
 
@@ -106,8 +107,8 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     }
   }
 
-  #break(message: string): void {
-    this.#options.breakDuplex(message)
+  #break(message: string, isUnsupported = false): void {
+    this.#options.breakDuplex(message, isUnsupported)
     this.finish({ kind: 'broken', message })
   }
 

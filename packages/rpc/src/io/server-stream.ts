@@ -33,7 +33,9 @@ export function acceptStream<Request, ResponseInput>({
     limits,
     meter,
     closeDuplex: () => call.end(),
-    breakDuplex: (message) => endWith(call, Status.INTERNAL, message)
+    // gRPC's compression.md prescribes UNIMPLEMENTED for a compression that the server lacks.
+    breakDuplex: (message, isUnsupported) =>
+      endWith(call, isUnsupported ? Status.UNIMPLEMENTED : Status.INTERNAL, message)
   })
   call.sendMetadata(new Metadata())
   pipe.established()

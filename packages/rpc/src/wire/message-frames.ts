@@ -90,7 +90,7 @@ export class MessageSplitter {
         continue
       }
       const length = whole.readUInt32BE(1)
-      if (whole[0] !== 0) return 'a compressed message'
+      if (whole[0] !== 0) return compressedMessage
       if (length > this.#messageBytesMax)
         return `a message of ${length} bytes, over the limit of ${this.#messageBytesMax}`
       this.#missingBytes = length
@@ -107,3 +107,6 @@ export class MessageSplitter {
     return whole
   }
 }
+
+/** What `MessageSplitter` reports for a compressed message. Nodes do not compress. */
+export const compressedMessage = 'a compressed message'
