@@ -26,12 +26,12 @@ export class PushWindow {
     return this.#sent.length - this.#head
   }
 
-  /** When the oldest push under way was sent. */
+  /** When the oldest push in flight was sent. */
   get oldestSentMs(): number | undefined {
     return this.#sent[this.#head]?.atMs
   }
 
-  /** When the newest push under way was sent. */
+  /** When the newest push in flight was sent. */
   get newestSentMs(): number | undefined {
     return this.#sent.at(-1)?.atMs
   }

@@ -20,7 +20,7 @@ import { restartFollower } from './restart-follower.ts'
 const OVERDUE_MS = 1000
 
 /**
- * A read from files ends with its segment. Until this much is under way, further reads need not wait for an acknowledgement: with
+ * A read from files ends with its segment. Until this much is in flight, further reads need not wait for an acknowledgement: with
  * one small segment for each flush, a follower might never catch up.
  */
 const CATCH_UP_BYTES_MIN = 65_536
@@ -210,7 +210,7 @@ export class Pusher implements SessionOwner {
   }
 
   /**
-   * Whether a session with pushes under way has to wait. Those to a distant follower are spread over the round trip: sent at once,
+   * Whether a session with pushes in flight has to wait. Those to a distant follower are spread over the round trip: sent at once,
    * they would leave later records waiting for the first acknowledgement.
    */
   #holds(session: PushSession): boolean {
@@ -243,7 +243,7 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /** A follower keeps to its own throttle by acknowledging late, which works only with few pushes under way (KIP-73). */
+  /** A follower keeps to its own throttle by acknowledging late, which works only with few pushes in flight (KIP-73). */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']

@@ -41,7 +41,7 @@ export class Resender {
     const writes = Array.from(groupBy(all, partitionText).values(), async (own) => {
       for (const batch of batchesOf(own)) await this.#write(batch, refused)
     })
-    // No write may still be under way when the command ends.
+    // No write may still be in flight when the command ends.
     await Promise.allSettled(writes)
     await Promise.all(writes)
     return refused
