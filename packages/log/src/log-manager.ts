@@ -228,6 +228,7 @@ class FileLogManager implements LogManager {
     for (const dir of this.#dirs.slice()) await dir.setAsideNamesake(name, identity)
     const places = this.#dirs.filter((dir) => dir.has(name))
     if (!isNew) this.#refuseDoubtful(name, places)
+    if (places.length === 0) await this.#forgetMissing(name, isNew)
     const wanted = { name, identity, config }
     const { dir, state } =
       places.length > 1
@@ -238,6 +239,18 @@ class FileLogManager implements LogManager {
     this.#remember(log)
     this.#moves.resume(name, log)
     return log
+  }
+
+  /** Removing its directory is the way to give up a log, so the log starts empty. But that may also have been a mistake. */
+  async #forgetMissing(name: string, isNew: boolean): Promise<void> {
+    for (const dir of this.#dirs.slice()) {
+      const endOffset = await dir.forgetMissing(name)
+      if (endOffset === undefined || isNew) continue
+      this.#context.services.logger.error(
+        { folder: dir.path, partition: name, endOffset },
+        'the directory of a log that had records is missing, so the log starts empty. Records that no other replica or bucket has are lost. If that was not intended, stop the broker and put the directory back'
+      )
+    }
   }
 
   /** Refuses to open a log while a log dir is offline that may hold it, or a newer copy of it. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { PartitionIndex, TopicId } from '@gregor/base'
+import { PartitionIndex, silentLogger, TopicId } from '@gregor/base'
 import { parseOffsetCheckpoint } from '../src/checkpoint.ts'
 import { type LogIdentity, type MemoryFileSystem, memoryFileSystem } from '../src/index.ts'
 import { append, at, flushed, openLogs, orders, readAll, smallLog, valuesOf } from './support/logs.ts'
@@ -31,6 +31,25 @@ describe('a log', () => {
     expect(await readAll(reopened)).toEqual(fromMemory)
     expect(append(reopened, ['d'])).toBe(3)
     expect(await valuesOf(reopened)).toEqual(['0:a', '1:b', '2:c', '3:d'])
+    await again.close()
+  })
+
+  test('whose directory was removed starts empty with an error in the log, and survives the next crash', async () => {
+    const disk = memoryFileSystem()
+    const logs = await openLogs(disk)
+    append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
+    await logs.close({ brokerEpoch: 12 })
+    await disk.removeFolder('/data/orders-0')
+
+    const errors: unknown[] = []
+    const emptied = await openLogs(disk, { logger: { ...silentLogger, error: (fields) => errors.push(fields) } })
+    const log = await emptied.open(orders, smallLog)
+    expect(errors).toEqual([{ folder: '/data', partition: 'orders-0', endOffset: 3 }])
+    append(log, ['d'])
+    await flushed(log)
+
+    const again = await openLogs(disk.crash())
+    expect(await valuesOf(await again.open(orders, smallLog))).toEqual(['0:d'])
     await again.close()
   })
 

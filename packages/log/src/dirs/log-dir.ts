@@ -81,6 +81,8 @@ export interface FoundLogDir {
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureFolder>
   readonly saved: Map<string, SavedOffsets>
+  /** The ends of logs that have records by the checkpoints, but no directory. */
+  readonly missing: Map<string, number>
 }
 
 /** A log that is to be opened. `name` is that of its folder. */
@@ -113,6 +115,7 @@ export class LogDir implements LogHost {
   readonly #unopened: Map<string, string | undefined>
   /** Those whose folders do not name their topic. */
   readonly #unidentified: Set<string>
+  readonly #missing: Map<string, number>
   readonly #removing = new Mutex()
   /** Names of logs that are to be created here. They count, so that logs that are created at the same time are spread over the dirs. */
   readonly #expected = new Set<string>()
@@ -135,6 +138,7 @@ export class LogDir implements LogHost {
     this.#context = context
     this.#background = new BackgroundWork(settings)
     this.#unopened = unopened
+    this.#missing = found.missing
     this.#unidentified = new Set(Array.from(unopened.keys()).filter((name) => unopened.get(name) === undefined))
     this.#checkpoints = new LogDirCheckpoints({ fileSystem, path, logs: this.#logs, saved })
     this.journal = this.#createJournal()
@@ -233,6 +237,18 @@ export class LogDir implements LogHost {
       'the folder belongs to a deleted topic of the same name and is set aside'
     )
     await this.setAside(name, { suffix: strayFolder, delayMs: undefined })
+  }
+
+  /**
+   * Removes a log whose directory is gone from the checkpoint files, and returns the end that they had for it. After a crash they
+   * would make the log that replaces it look damaged.
+   */
+  async forgetMissing(name: string): Promise<number | undefined> {
+    const endOffset = this.#missing.get(name)
+    if (endOffset === undefined) return undefined
+    await Promise.all([this.#checkpoints.saveRecoveryPoints(), this.#checkpoints.saveHighWatermarks()])
+    this.#missing.delete(name)
+    return endOffset
   }
 
   /** `load` will be called for the log. */

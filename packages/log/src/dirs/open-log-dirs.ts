@@ -98,10 +98,15 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
     const saved = await loadSavedOffsets(services, path)
     const unopened = await listPartitions(fileSystem, path)
     const futures = await listFutures(fileSystem, path)
-    for (const name of saved.keys()) if (!unopened.has(name)) saved.delete(name)
+    const missing = new Map<string, number>()
+    for (const [name, { recoveryPoint = 0, highWatermark = 0 }] of saved) {
+      if (unopened.has(name)) continue
+      saved.delete(name)
+      if (recoveryPoint + highWatermark > 0) missing.set(name, Math.max(recoveryPoint, highWatermark))
+    }
     if (cleanEpoch === undefined) await replayJournal(services, { path, partitions: unopened })
     else await removeJournal(fileSystem, path)
-    return { path, lock, diskSpace, cleanEpoch, unopened, futures, saved, isEmpty }
+    return { path, lock, diskSpace, cleanEpoch, unopened, futures, saved, missing, isEmpty }
   } catch (error) {
     await lock.release().catch(() => undefined)
     throw error
