@@ -28,11 +28,15 @@ export function checkQuorum(quorum: QuorumState | undefined, failure?: string): 
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
   // By the clock of the leader.
   const now = quorum.members.find(({ role }) => role === 'leader')?.lastFetchMs ?? null
-  const findings = voters.flatMap(({ id, lag, lastFetchMs }): Finding[] => {
+  const findings = voters.flatMap(({ id, lag, lastFetchMs, logEndOffset }): Finding[] => {
     const silentMs = now === null || lastFetchMs === null ? 0 : now - lastFetchMs
     const todo = `check whether node ${id} runs, and in its log whether it reaches node ${quorum.leader}`
     if (silentMs > silentMsMax) return [problem(`voter ${id} has been silent for ${duration(silentMs)}`, todo)]
-    return lag > lagMax ? [problem(`voter ${id} is ${lag} records of metadata behind`, todo)] : []
+    if (lag <= lagMax) return []
+    // A new leader counts a voter as empty until it responds.
+    const what =
+      logEndOffset <= 1 ? 'has not confirmed any metadata to this leader' : `is ${lag} records of metadata behind`
+    return [problem(`voter ${id} ${what}`, todo)]
   })
   if (voters.length === 2) {
     const todo = 'it stops when either of them is down: add a third, see "Replace a voter" in docs/operations.md'

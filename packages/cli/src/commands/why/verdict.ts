@@ -74,7 +74,7 @@ function judgeReplica(facts: PartitionFacts, broker: number): ReplicaVerdict {
     const waits = state.leader < 0 ? 'it waits for a leader to copy from' : 'it has begun to copy'
     return { broker, role: 'copying', note: note ?? waits }
   }
-  const fallback = note ?? 'it is catching up with the leader'
+  const fallback = note ?? (state.leader < 0 ? 'it waits for a leader' : 'it is catching up with the leader')
   if (state.elr?.includes(broker) === true)
     return { broker, role: 'eligible leader', note: `${fallback}; it has all acknowledged records` }
   return { broker, role: 'not in sync', note: fallback }
@@ -158,6 +158,10 @@ function whatToDo(
     const which = complete.length === 0 ? (state.lastKnownElr ?? []) : complete
     if (which.length > 0)
       todo.push(`bring back broker ${which.join(' or ')}: it has all acknowledged records and leads at once`)
+    else
+      todo.push(
+        `no replica is known to have all records: if broker ${state.replicas.join(' or ')} has started without its volume, stop it, mount the volume and start it again`
+      )
     todo.push(
       `only if ${which.length > 0 ? 'that is' : 'all complete replicas are'} lost for good: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that it does not have`
     )
@@ -176,7 +180,7 @@ function whatToDo(
   for (const { broker, role } of behind) {
     const dirs = asked.get(broker)?.offlineDirs ?? []
     if (dirs.length > 0) todo.push(`check the disk of ${dirs.join(', ')} on broker ${broker}, then restart that broker`)
-    else if (!away(broker) && asked.get(broker)?.unreachable === undefined) {
+    else if (state.leader >= 0 && !away(broker) && asked.get(broker)?.unreachable === undefined) {
       const copy = copyOf(broker, state, asked)
       const isTooSlow = throttled === true && copy !== undefined && fallsBehind(copy)
       if (isTooSlow)

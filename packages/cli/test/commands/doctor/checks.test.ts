@@ -209,11 +209,14 @@ describe('the quorum', () => {
     const members = [
       member(1, 'leader'),
       member(2, 'follower', { lastFetchMs: 80_000 }),
-      member(3, 'follower', { lag: 500 })
+      member(3, 'follower', { lag: 500 }),
+      member(4, 'follower', { lag: 2 ** 40, logEndOffset: 1 }),
+      member(5, 'follower')
     ]
     expect(told(checkQuorum(quorum(...members)))).toEqual([
       'problem: voter 2 has been silent for 20.0 s',
-      'problem: voter 3 is 500 records of metadata behind'
+      'problem: voter 3 is 500 records of metadata behind',
+      'problem: voter 4 has not confirmed any metadata to this leader'
     ])
   })
 

@@ -48,6 +48,12 @@ describe('a partition', () => {
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
+  test('without a complete replica suggests mounting the volume before an unclean election', () => {
+    const { replicas, todo } = judge({ leader: -1, isr: [] })
+    expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it waits for a leader'))
+    expect(todo).toEqual([expect.stringContaining('mount the volume'), expect.stringContaining('unclean election')])
+  })
+
   test('whose replicas share a host, though there are others', () => {
     const on = (hosts: readonly string[], racks: readonly string[] = []): readonly string[] => {
       const brokers = hosts.map((host, index) => ({
