@@ -140,14 +140,15 @@ export const questions: Readonly<Record<string, Question>> = {
     ask: (full, version) => ({
       groupId: 'classic',
       topics: [{ name, partitionIndexes: partitions }],
-      groups: ['classic', 'consumers'].map((groupId) => ({
+      // These names have the same coordinator, so one broker responds without an error.
+      groups: ['classic', ''].map((groupId) => ({
         groupId,
         topics: [{ ...byIds(full, version, 10), partitionIndexes: partitions }]
       })),
       requireStable: true
     })
   },
-  FindCoordinator: { ask: () => ({ key: 'classic', keyType: 0, coordinatorKeys: ['classic', 'consumers'] }) },
+  FindCoordinator: { ask: () => ({ key: 'classic', keyType: 0, coordinatorKeys: ['classic', ''] }) },
   JoinGroup: {
     ask: async (full, version, broker) => {
       const groupId = await full.keyOf(broker, 0)
@@ -400,7 +401,7 @@ export const questions: Readonly<Record<string, Question>> = {
     })
   },
   ConsumerGroupDescribe: {
-    ask: () => ({ groupIds: ['consumers'], includeAuthorizedOperations: true }),
+    ask: () => ({ groupIds: [''], includeAuthorizedOperations: true }),
     // The consumer subscribes by name.
     empty: ['groups.members.subscribedTopicRegex']
   },
