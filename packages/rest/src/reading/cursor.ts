@@ -17,6 +17,8 @@ export class Cursor implements FetchPosition {
   offset: number
   /** When the records that it holds arrived, by the monotonic clock. */
   filledAtMs = 0
+  /** When the storage errors at this offset began, by the monotonic clock. */
+  unreadableSinceMs: number | undefined
   #fetched: Pick<FetchedPartition, 'records' | 'nextOffset'> | undefined
   #nextBatch = 0
   #open: (ReturnType<typeof openBatch> & { readonly header: BatchHeader }) | undefined

@@ -4,11 +4,13 @@ import { type FetchedPartition, type FetchPosition, fetchRecords } from '@gregor
 import { byLeader, leadersOf } from '@gregor/cli/client/leaders'
 import { logPlace } from '@gregor/cli/client/offsets'
 import { partitionText, type TopicPartition } from '@gregor/cli/client/partitions'
+import { failureText } from '@gregor/cli/commands/consume/reader'
 import { offsetsAt } from '@gregor/cli/commands/consume/start'
 import { CommandError } from '@gregor/cli/faults'
 import { type HttpRequest, onAbort, type OpenSession } from '@gregor/http'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
-import { retryPauseMs } from '../waiting.ts'
+import { refusal, RestCode } from '../errors.ts'
+import { patienceMs, retryPauseMs } from '../waiting.ts'
 import { Cursor } from './cursor.ts'
 import { readAhead } from './read-ahead.ts'
 
@@ -225,9 +227,26 @@ export class RecordReader {
     if (answers.length === 0) throw new CommandError(`broker ${leader} answered for no partition`)
     for (const answer of answers) if (answer.errorCode === ErrorCode.NONE) this.#accept(answer)
     this.#countMemory()
+    this.#checkStorage(answers)
     for (const answer of answers)
       if (answer.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#moveIntoRange(session, answer)
       else checked(answer.errorCode, partitionText(answer))
+  }
+
+  /** A failed disk gives storage errors until another replica leads. Damaged records give them until someone acts. */
+  #checkStorage(answers: readonly FetchedPartition[]): void {
+    const nowMs = this.#context.session.clock.monotonicMs()
+    let lasting: FetchedPartition | undefined
+    for (const answer of answers) {
+      const cursor = this.#cursors.get(partitionText(answer))
+      if (cursor?.offset !== answer.records.fromOffset) continue
+      // The wait of a fetch can end before a read from the bucket fails.
+      const isEmpty = answer.errorCode === ErrorCode.NONE && answer.nextOffset === cursor.offset
+      if (isEmpty && cursor.offset < answer.highWatermark) continue
+      if (answer.errorCode !== ErrorCode.KAFKA_STORAGE_ERROR) cursor.unreadableSinceMs = undefined
+      else if (nowMs - (cursor.unreadableSinceMs ??= nowMs) >= patienceMs) lasting ??= answer
+    }
+    if (lasting !== undefined) throw refusal(RestCode.kafkaFailed, `${failureText(lasting)}.`)
   }
 
   /** Undefined for a late answer: the reader has moved, or has heard from another leader. */

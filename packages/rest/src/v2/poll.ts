@@ -1,6 +1,9 @@
+import { partitionText } from '@gregor/cli/client/partitions'
 import type { HttpRequest } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import type { RecordReader } from '../reading/record-reader.ts'
+import { patienceMs } from '../waiting.ts'
 import type { Format } from './media-types.ts'
 import { Page } from './page.ts'
 
@@ -44,6 +47,30 @@ export async function poll(request: HttpRequest, reader: RecordReader, options: 
   if (!signal.aborted) return page.text
   reader.unread(page.firsts)
   return '[]'
+}
+
+/** Polls the only partition of a reader. No records mean that it is at its end, so before `endOf` this waits beyond the timeout. */
+export async function pollPartition(
+  request: HttpRequest,
+  reader: RecordReader,
+  options: PollOptions & { readonly endOf: () => Promise<number> }
+): Promise<string> {
+  const { clock } = request.node
+  // Longer than the reader retries storage errors, whose message says more.
+  const deadline = clock.monotonicMs() + 2 * patienceMs
+  let end: number | undefined
+  for (;;) {
+    const text = await poll(request, reader, options)
+    if (text !== '[]' || options.signal.aborted) return text
+    const position = reader.positions[0]!
+    if (position.offset >= (end ??= await options.endOf())) return text
+    if (clock.monotonicMs() < deadline) continue
+    const name = partitionText(position)
+    throw refusal(
+      RestCode.unavailable,
+      `The records at offset ${position.offset} of ${name} did not arrive in time. Try again, or run \`gregor why ${name}\`.`
+    )
+  }
 }
 
 function limitsOf(request: HttpRequest, options: PollOptions): { timeoutMs: number; bytesMax: number } {

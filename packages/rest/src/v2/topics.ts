@@ -10,7 +10,7 @@ import { positionsAt } from '../reading/offsets.ts'
 import { RecordReader } from '../reading/record-reader.ts'
 import { allTopics, numberInPath, partitionInPath, topicInPath } from '../topics.ts'
 import { answering, answerType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
-import { poll, timeoutMsDefault } from './poll.ts'
+import { pollPartition, timeoutMsDefault } from './poll.ts'
 import { produce } from './produce.ts'
 
 const countRead = atOnce(200, 'reads without an instance')
@@ -129,11 +129,12 @@ async function readPartition(request: HttpRequest): Promise<Answer> {
     reader.seek([position])
     return content(
       type,
-      await poll(request, reader, {
+      await pollPartition(request, reader, {
         format: formatOf(type),
         timeoutMs: timeoutMsDefault,
         bytesMin: 0,
-        signal: request.signal
+        signal: request.signal,
+        endOf: async () => (await positionsAt(request.session, [position], logPlace.latest))[0]!.offset
       })
     )
   } finally {

@@ -5,6 +5,7 @@ import { CommandError } from '@gregor/cli/faults'
 import { BatchBuilder, ErrorCode, type NewRecord, prepareZstd, setBaseOffset } from '@gregor/protocol'
 import type { FetchRequest } from '@gregor/protocol/messages/fetch'
 import { RecordReader } from '../../src/reading/record-reader.ts'
+import { pollPartition } from '../../src/v2/poll.ts'
 import { fakeRequest } from '../support/fake-request.ts'
 
 const batchRecords = 4
@@ -111,6 +112,45 @@ test('a lost right ends the reading', async () => {
   await take(1)
   fetches[0]!.answer(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
   await expect(take(1)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
+})
+
+/** A reader of one partition whose fetches have a storage error while `fails` says so. Every third of those is empty instead. */
+function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean) {
+  let fetches = 0
+  const { request, time } = fakeRequest([1], (_, { topics }: FetchRequest) => {
+    const { fetchOffset } = topics[0]!.partitions[0]!
+    const outcome = fails(elapsedMs(), fetchOffset)
+      ? { errorCode: fetches++ % 3 === 0 ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR, records: null }
+      : { errorCode: ErrorCode.NONE, records: batchAround(fetchOffset, {}) }
+    return { responses: [{ topic: 't', partitions: [{ partitionIndex: 0, highWatermark: end, ...outcome }] }] }
+  })
+  const startMs = time.monotonicMs()
+  const elapsedMs = (): number => time.monotonicMs() - startMs
+  const reader = new RecordReader(request, { readCommitted: false, outOfRange: (_, { start }) => start })
+  reader.seek([{ topic: 't', partition: 0, offset: 0 }])
+  const { signal } = request
+  const read = async (): Promise<unknown> => {
+    const query = new URLSearchParams({ max_bytes: '1' })
+    const options = { format: 'binary', timeoutMs: 0, bytesMin: 0, signal, endOf: async () => end } as const
+    return JSON.parse(await pollPartition({ ...request, query }, reader, options))
+  }
+  return { reader, read, elapsedMs }
+}
+
+test('a storage error that lasts 15 s fails the read despite a shorter timeout, until the reader moves on', async () => {
+  const { reader, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
+  const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
+  await expect(read()).rejects.toMatchObject(failure)
+  await expect(read()).rejects.toMatchObject(failure)
+  expect(Math.floor(elapsedMs() / 1000)).toBe(15)
+  reader.seek([{ topic: 't', partition: 0, offset: 4 }])
+  expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
+})
+
+test('storage errors that each pass within 15 s only delay the records', async () => {
+  const { read } = withStorageErrors((elapsedMs, offset) => elapsedMs < (offset === 0 ? 14_000 : 28_000))
+  expect(await read()).toMatchObject([0, 1, 2, 3].map((offset) => ({ offset })))
+  expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
 })
 
 test('a record with countless headers is not unpacked', async () => {

@@ -115,7 +115,7 @@ export class PartitionReader {
 }
 
 /** A fetch response has no message, so it cannot name a damaged file or object. */
-function failureText(answer: FetchedPartition): string {
+export function failureText(answer: FetchedPartition): string {
   if (answer.errorCode !== ErrorCode.KAFKA_STORAGE_ERROR) return answerText(answer.errorCode)
   const name = partitionText(answer)
   return `${name}: the broker cannot read offset ${answer.nextOffset} (KAFKA_STORAGE_ERROR): its disk has failed, or the records are damaged or missing. \`gregor why ${name}\` names the cause`
