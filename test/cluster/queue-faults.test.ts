@@ -190,3 +190,19 @@ test('`queue send` refuses a delay that is longer than the retention of the topi
   })
   await gregor('queue send later job --delay 6d')
 })
+
+test('`queue redrive` keeps a future deliver-at that the retention allows, and notes one that it drops', async () => {
+  await gregor('queue setup postponed')
+  // The expiry cannot be read, so each job is a dead letter at once.
+  for (const days of [6, 30]) {
+    const dueMs = Date.now() + days * 86_400_000
+    await gregor(`queue send postponed in-${days}-days --header deliver-at=${dueMs} --header expires-at=never`)
+  }
+  const worker = start(['queue', 'work', 'postponed', '--', 'true'])
+  const hasBoth = async () => (await gregor('queue dead postponed')).includes('2 dead letters')
+  await until('both jobs are dead letters', hasBoth, patienceMs)
+  worker.kill()
+  const report = await gregor('queue redrive postponed --execute')
+  expect(report).toMatch(/in-6-days.*waits for its deliver-at/)
+  expect(report).toMatch(/in-30-days.*runs at once: its deliver-at is beyond the retention/)
+})

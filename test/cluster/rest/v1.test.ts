@@ -279,7 +279,7 @@ describe('a queue', () => {
   })
 
   test('obeys the times with which records are written', async () => {
-    await curl.createTopic('timed')
+    await curl.createTopic('timed', 1, { 'retention.ms': '-1' })
     await write('timed?deliver-at=2999-01-01T00:00:00Z&expires-at=2999-01-02', 'later')
     await write('timed?expires-at=2024-01-01', 'stale')
     await write('timed?delay=300ms&expires-in=1h', 'soon')
@@ -303,6 +303,10 @@ describe('a queue', () => {
     ['/v1/queues/a%2Fb/take?topic=jobs', undefined, refused(409, 409, 'is a consumer group')],
     ['/v1/queues/crew/accept', undefined, refused(400, 400, 'receipts of a take')],
     ['/v1/queues/crew/accept', 'A'.repeat(32), refused(410, 41001, 'broker 0')],
+    ['/v1/topics/jobs?delay=30d', 'a', refused(422, 422, 'longer than the retention of jobs')],
+    ['/v1/topics/jobs?deliver-at=2999-01-01', 'a', refused(422, 422, 'longer than the retention of jobs')],
+    ['/v1/topics/jobs?deliver-at=2000000000', 'a', refused(400, 400, 'rather than seconds')],
+    ['/v1/topics/jobs?expires-at=2000000000', 'a', refused(400, 400, 'rather than seconds')],
     ['/v1/topics/jobs?delay=1h&expires-in=1m', 'a', refused(400, 400, 'expire before')],
     ['/v1/topics/jobs?delay=1h&deliver-at=2999-01-01', 'a', refused(400, 400, 'cannot be combined')]
   ])('POST %s with %j is refused', async (path, body, refusal) => {

@@ -7,10 +7,14 @@ const TIME_BYTES_MAX = 40
 const SECONDS = { min: 1e9, max: 1e11 }
 
 /** The time in a `deliver-at` or `expires-at` header, in milliseconds since 1970. NaN when it cannot be read. */
-export function readTimeHeader(value: Buffer): number {
-  if (value.length > TIME_BYTES_MAX) return Number.NaN
+export function readTimeHeader(value: Buffer | null): number {
+  if (value === null || value.length > TIME_BYTES_MAX) return Number.NaN
   const text = value.toString('latin1').trim()
-  if (/^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d)$/.test(text)) return Date.parse(text)
+  if (/^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:?\d\d)$/.test(text))
+    return hasRealDay(text) ? Date.parse(text) : Number.NaN
   const wallMs = /^\d{1,15}(?:\.\d+)?$/.test(text) ? Number(text) : Number.NaN
   return wallMs >= SECONDS.min && wallMs < SECONDS.max ? Number.NaN : wallMs
 }
+
+/** `Date.parse` takes the 30th of February for a day in March. */
+const hasRealDay = (time: string): boolean => new Date(time.slice(0, 10)).getUTCDate() === Number(time.slice(8, 10))

@@ -40,18 +40,18 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
   return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
 }
 
-/** The value of the last header with this name, unless it is null. `records` is what the record was skimmed from. */
-export function headerOf(records: Buffer, record: SkimmedRecord, name: Buffer): Buffer | undefined {
+/** The value of the last header with this name, or undefined without one. `records` is what the record was skimmed from. */
+export function headerOf(records: Buffer, record: SkimmedRecord, name: Buffer): Buffer | null | undefined {
   const start = record.valueStart + Math.max(record.valueBytes, 0)
   if (record.end - start < name.length) return undefined
   const reader = new Reader(records)
   reader.position = start
-  let value: Buffer | undefined
+  let value: Buffer | null | undefined
   for (let left = readVarint(reader); left > 0; left--) {
     const keyBytes = skipBytes(reader, 0)
     const isNamed = keyBytes === name.length && name.compare(records, reader.position - keyBytes, reader.position) === 0
     const valueBytes = skipBytes(reader, -1)
-    if (isNamed) value = valueBytes === -1 ? undefined : records.subarray(reader.position - valueBytes, reader.position)
+    if (isNamed) value = valueBytes === -1 ? null : records.subarray(reader.position - valueBytes, reader.position)
   }
   return value
 }

@@ -47,5 +47,5 @@ export function claimOf(batch: Buffer, record: SkimmedRecord, field: Field): Cla
   const start = field === 'key' ? record.keyStart : record.valueStart
   const length = field === 'key' ? record.keyBytes : record.valueBytes
   if (length === -1) return undefined
-  return new Claim(batch.subarray(start, start + length), headerOf(batch, record, headerNames[field]))
+  return new Claim(batch.subarray(start, start + length), headerOf(batch, record, headerNames[field]) ?? undefined)
 }

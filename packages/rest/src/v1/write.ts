@@ -7,7 +7,7 @@ import { schemaHeaderOf } from '../schemas/schema-header.ts'
 import { partitionOf } from '../topics.ts'
 import { type OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import { LineEncoder } from './line-encoder.ts'
-import { scheduleHeaders, scheduleParameters } from './schedule.ts'
+import { checkDelay, scheduleHeaders, scheduleParameters } from './schedule.ts'
 import { writeLines } from './write-lines.ts'
 
 const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'application/jsonl'])
@@ -20,6 +20,7 @@ export async function writeTopic(request: HttpRequest): Promise<Answer> {
   const writer = await TopicWriter.open(request, request.param('topic'))
   const common = commonFields(request, query)
   if (common.partition !== undefined) partitionOf(writer.topic, common.partition)
+  await checkDelay(request, query)
   const encoder = await encoderFor(request, query)
   if (hasLines)
     return writeLines(request, {

@@ -83,11 +83,12 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
 
 /** When a decoded record is due; undefined = it names no time that can be read. */
 export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined {
-  const wallMs = timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value ?? undefined)
+  const wallMs = timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value)
   return Number.isNaN(wallMs) ? undefined : wallMs
 }
 
-const timeOf = (header: Buffer | undefined): number | undefined => header && readTimeHeader(header)
+const timeOf = (header: Buffer | null | undefined): number | undefined =>
+  header === undefined ? undefined : readTimeHeader(header)
 
 /** 53 bits, from two multiplicative hashes. Keys with the same hash only wait for each other. */
 function hashOf(bytes: Buffer, start: number, length: number): number {

@@ -19,7 +19,7 @@ type Configs = Readonly<Record<string, string | number | boolean>>
 export interface Job {
   readonly key?: string
   readonly value?: string
-  readonly headers?: Readonly<Record<string, string | number>>
+  readonly headers?: Readonly<Record<string, string | number | null>>
 }
 
 export interface LeaderOptions {
@@ -116,7 +116,10 @@ export class Leader {
       timestamp: this.time.wallMs(),
       key: key === undefined ? null : Buffer.from(key),
       value: Buffer.from(value),
-      headers: Object.entries(headers).map(([name, text]) => ({ key: name, value: Buffer.from(String(text)) }))
+      headers: Object.entries(headers).map(([name, text]) => ({
+        key: name,
+        value: text === null ? null : Buffer.from(String(text))
+      }))
     }))
     log.append({ records, ...batch })
   }

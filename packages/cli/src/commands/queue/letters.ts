@@ -81,10 +81,12 @@ export const originHeader = 'redriven-from'
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** The job as it is sent again: it counts the redrives, and loses the times that would hold it back or kill it at once. */
-export function redriven(job: Job, source: FetchPosition, nowMs: number): Job {
+/** The job as it is sent again: it counts the redrives, and loses the times that have passed or would kill it again. */
+export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
-  const dropped = ['redriven', originHeader, 'deliver-at', ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
+  const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
+  const delayMs = delayMsOf(job, nowMs)
+  if (!(delayMs > 0 && delayMs <= retentionMs)) dropped.push('deliver-at')
   const kept = job.headers.filter(({ key }) => !dropped.includes(key))
   return {
     key: job.key,
@@ -98,7 +100,23 @@ export function redriven(job: Job, source: FetchPosition, nowMs: number): Job {
 }
 
 /** A time that cannot be read counts as passed: it would make the job a dead letter again. */
-export function hasExpired({ headers }: Job, nowMs: number): boolean {
+function hasExpired({ headers }: Job, nowMs: number): boolean {
   const value = headers.findLast(({ key }) => key === 'expires-at')?.value
-  return value !== undefined && value !== null && !(readTimeHeader(value) > nowMs)
+  return value !== undefined && !(readTimeHeader(value) > nowMs)
+}
+
+/** How long the job still has to wait. NaN if its time cannot be read. */
+export function delayMsOf({ headers }: Job, nowMs: number): number {
+  const value = headers.findLast(({ key }) => key === 'deliver-at')?.value
+  return value === undefined ? 0 : readTimeHeader(value) - nowMs
+}
+
+/** What the user should know about the times of a job that is sent again. */
+export function timeNotes(job: Job, nowMs: number, retentionMs: number): string[] {
+  const delayMs = delayMsOf(job, nowMs)
+  const notes = hasExpired(job, nowMs) ? ['without its expires-at'] : []
+  if (Number.isNaN(delayMs)) notes.push('runs at once: its deliver-at cannot be read')
+  else if (delayMs > retentionMs) notes.push('runs at once: its deliver-at is beyond the retention')
+  else if (delayMs > 0) notes.push('waits for its deliver-at')
+  return notes
 }

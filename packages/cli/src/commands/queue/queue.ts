@@ -1,4 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
+import { ifAllowed } from '../../client/checked.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { TopicPartition } from '../../client/partitions.ts'
 import { CommandError, usageError } from '../../faults.ts'
@@ -66,3 +67,7 @@ export function retentionMsIn(settings: Settings | undefined): number {
   const ms = Number(settings?.get('retention.ms')?.value)
   return ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true ? ms : Infinity
 }
+
+/** Infinity also for a user who may not read the configs of the topic. */
+export const retentionMsOf = async (cluster: Cluster, topic: string): Promise<number> =>
+  retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic })))

@@ -5,9 +5,9 @@ import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { partitionOfKey } from '../produce/partitioner.ts'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
-import { type DeadLetter, hasExpired, jobName, jobOf, redriven } from './letters.ts'
+import { type DeadLetter, delayMsOf, jobName, jobOf, redriven, timeNotes } from './letters.ts'
 import { Mailbox } from './mailbox.ts'
-import { partitionsOfQueue, recordText } from './queue.ts'
+import { partitionsOfQueue, recordText, retentionMsOf } from './queue.ts'
 import { RedriveProgress } from './redrive-progress.ts'
 import { Resender } from './resender.ts'
 import { SourceRecords } from './source-records.ts'
@@ -20,6 +20,8 @@ export interface RedriveOptions {
 /** A letter, and why it is passed over if it is. `sentBefore`: by a run that did not finish. */
 interface Planned extends OpenedLetter {
   skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
+  /** Of the job's topic. It is looked up only for a job that is not due yet. */
+  readonly retentionMs: number
 }
 
 interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
@@ -77,6 +79,7 @@ class Redrive {
   readonly #progress: RedriveProgress
   readonly #sources: SourceRecords
   readonly #sender: Resender
+  readonly #retentions = new Map<string, number>()
   #hasSeenAll = false
 
   constructor(session: Session, mailbox: Mailbox, progress: RedriveProgress) {
@@ -116,9 +119,18 @@ class Redrive {
       const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
       if (repeated === undefined && seen.size >= jobsMax) return
       if (repeated === undefined && job !== undefined) seen.add(name)
-      yield { letter, job, skipped: repeated ?? (job === undefined ? 'gone' : undefined) }
+      const isDelayed = job !== undefined && delayMsOf(job, this.#session.clock.wallMs()) > 0
+      const retentionMs = isDelayed ? await this.#retentionMsOf(letter.source.topic) : Infinity
+      yield { letter, job, retentionMs, skipped: repeated ?? (job === undefined ? 'gone' : undefined) }
     }
     this.#hasSeenAll = true
+  }
+
+  /** A preview also lists the jobs of a topic that was deleted. */
+  async #retentionMsOf(topic: string): Promise<number> {
+    if (!this.#retentions.has(topic) && (await this.#sources.partitionsOf(topic)) > 0)
+      this.#retentions.set(topic, await retentionMsOf(this.#session.cluster, topic))
+    return this.#retentions.get(topic) ?? Infinity
   }
 
   /** Appends the jobs to the partitions that they came from. */
@@ -126,9 +138,9 @@ class Redrive {
     const timestamp = this.#session.clock.wallMs()
     const outgoing = []
     for (const planned of lot) {
-      const { letter, job, skipped } = planned
+      const { letter, job, skipped, retentionMs } = planned
       if (job === undefined || skipped !== undefined) continue
-      const record = { ...redriven(job, letter.source, timestamp), timestamp }
+      const record = { ...redriven(job, letter.source, timestamp, retentionMs), timestamp }
       outgoing.push({
         planned,
         record,
@@ -192,9 +204,9 @@ const skipNotes = {
 function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }): string {
   const { sent, gone, twice, sentBefore, refused, topics, shown } = sums
   const more = sent + gone + twice + sentBefore + refused - shown.length
-  const noteOf = ({ job, skipped }: Planned): string => {
+  const noteOf = ({ job, skipped, retentionMs }: Planned): string => {
     if (skipped !== undefined) return skipNotes[skipped]
-    return [job!.from === 'copy' ? 'from the copy' : '', hasExpired(job!, nowMs) ? 'without its expires-at' : '']
+    return [job!.from === 'copy' ? 'from the copy' : '', ...timeNotes(job!, nowMs, retentionMs)]
       .filter(Boolean)
       .join(', ')
   }

@@ -1,12 +1,11 @@
 import { Readable } from 'node:stream'
-import { ifAllowed } from '../../client/checked.ts'
 import { CommandError, LongLineError, usageError } from '../../faults.ts'
 import { duration, time } from '../../format/units.ts'
 import type { Report } from '../../report.ts'
 import type { Session } from '../../session.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
-import { parseTime } from '../time.ts'
-import { partitionsOfQueue, retentionMsIn, settingsOf } from './queue.ts'
+import { parseSearchTime } from '../time.ts'
+import { partitionsOfQueue, retentionMsOf } from './queue.ts'
 
 /** Lengths of time are in milliseconds. */
 interface Schedule {
@@ -28,19 +27,22 @@ export async function sendJobs(
   const headersAt = timeHeaders(options, nowMs)
   await partitionsOfQueue(session.cluster, topic)
   const dueMs = moment(options.deliverAt, options.delay)?.(nowMs) ?? nowMs
-  if (dueMs > nowMs) await checkRetention(session, topic, dueMs - nowMs)
+  const problem = await whyDelayIsTooLong(session, topic, dueMs - nowMs)
+  if (problem !== undefined) throw new CommandError(problem)
   const lines = jobs.length === 0 ? session.lines : asLines(jobs)
   return produce({ ...session, lines }, topic, { ...options, acks: 'all', headersAt })
 }
 
 /** A sender who may not read the configs is not checked here. The leader then makes the job a dead letter. */
-async function checkRetention({ cluster }: Session, topic: string, delayMs: number): Promise<void> {
-  const settings = await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic }))
-  const keptMs = retentionMsIn(settings)
-  if (delayMs <= keptMs) return
-  throw new CommandError(
-    `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise it with \`gregor configs set topic ${topic} retention.ms=…\``
-  )
+export async function whyDelayIsTooLong(
+  { cluster }: Session,
+  topic: string,
+  delayMs: number
+): Promise<string | undefined> {
+  if (delayMs <= 0) return undefined
+  const keptMs = await retentionMsOf(cluster, topic)
+  if (delayMs <= keptMs) return undefined
+  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise it with \`gregor configs set topic ${topic} retention.ms=…\``
 }
 
 /** An argument is one job, even if it has several lines. */
@@ -69,7 +71,7 @@ export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number
 
 function moment(at: string | undefined, afterMs: number | undefined): ((nowMs: number) => number) | undefined {
   if (at === undefined) return afterMs === undefined ? undefined : (nowMs) => nowMs + afterMs
-  const atMs = parseTime(at)
+  const atMs = parseSearchTime(at)
   // Brokers would not understand a time before 1970.
   return () => Math.max(0, atMs)
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Job, jobOf, letterOf, redriven } from '../../../src/commands/queue/letters.ts'
+import { type Job, jobOf, letterOf, redriven, timeNotes } from '../../../src/commands/queue/letters.ts'
 
 const job = (value: string | null, headers: Readonly<Record<string, string>> = {}): Job => ({
   key: null,
@@ -53,10 +53,22 @@ test.each([
   [{ 'deliver-at': '9000', 'expires-at': '5000' }, { redriven: '1' }],
   [{ 'expires-at': '1970-01-01T00:00:04Z' }, { redriven: '1' }],
   [{ 'expires-at': 'tomorrow', 'redriven-from': 'jobs-0@1' }, { redriven: '1' }],
+  [{ 'deliver-at': '8000' }, { 'deliver-at': '8000', redriven: '1' }],
+  [{ 'deliver-at': '5000' }, { redriven: '1' }],
+  [{ 'deliver-at': 'tomorrow' }, { redriven: '1' }],
   [{ 'expires-at': '5001' }, { 'expires-at': '5001', redriven: '1' }]
 ])('a job with the headers %j is sent again with %j', (before, after) => {
   const { redriven: times, ...others } = after
-  expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000)).toEqual(
+  expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000, 3000)).toEqual(
     job('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
   )
+})
+
+test.each([
+  [{ 'deliver-at': '5000' }, []],
+  [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
+  [{ 'deliver-at': '8001' }, ['runs at once: its deliver-at is beyond the retention']],
+  [{ 'deliver-at': 'tomorrow' }, ['runs at once: its deliver-at cannot be read']]
+])('the redrive of a job with the headers %j has the notes %j', (headers, notes) => {
+  expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
 })

@@ -24,3 +24,7 @@ test('a length of time needs a unit', () => {
   ])
   for (const text of ['30', '-1s', '1w', 's', '0s']) expect(() => timeSpan()(text)).toThrow('Expected')
 })
+
+test('a time of delivery in seconds is refused', () => {
+  expect(() => timeHeaders({ deliverAt: '2000000000' }, 0)).toThrow('like seconds')
+})

@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals'
+import type { HttpRequest } from '@gregor/http'
+import { queryOf } from '../../src/input/fields.ts'
+import { checkDelay } from '../../src/v1/schedule.ts'
+import { fakeRequest } from '../support/fake-request.ts'
+
+test('a caller who may not describe configs can send any delay, and no broker is asked for them', async () => {
+  const asked: number[] = []
+  const request = {
+    ...fakeRequest([1], (apiKey) => asked.push(apiKey)).request,
+    caller: { may: () => false },
+    param: () => 't',
+    query: new URLSearchParams({ delay: '30d' })
+  } as unknown as HttpRequest
+  await checkDelay(request, queryOf(request))
+  expect(asked).toEqual([])
+})
