@@ -63,6 +63,8 @@ test.each<[string, unknown, unknown?]>([
   ['POST /subjects/s/versions', 42209, { schema: 'x'.repeat(2 ** 20 + 1) }],
   ['POST /subjects/s/versions', 42209, { ...third, metadata: { properties: { a: 'x'.repeat(2 ** 17) } } }],
   ['POST /subjects/s/versions', 42210, { ...third, ruleSet: { domainRules: [{ name: 'a' }, { name: 'a' }] } }],
+  ['POST /subjects/s/versions', 42210, { ...third, ruleSet: { domainrules: [{ name: 'a' }] } }],
+  ['PUT /config/s', 42210, { defaultRuleSet: { rules: [{ name: 'a' }] } }],
   ['POST /compatibility/subjects/s/versions', { is_compatible: true }, third],
   ['POST /compatibility/subjects/s/versions/1', { is_compatible: false }, third],
   ['POST /compatibility/subjects/s/versions/3', 40402, third],

@@ -29,6 +29,13 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
+/** A misspelt list would be stored, and no client would run its rules. Only for requests: stored rule sets must still load. */
+export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
+  const known = [...ruleLists, 'enableAt']
+  const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
+  if (unknown !== undefined) throw errors.invalidRules(`"${unknown[0]}" is not known. Use ${known.join(', ')}.`)
+}
+
 export const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] =>
   objectsIn(ruleSet ?? {}, list) ?? []
 

@@ -1,5 +1,5 @@
 import { schemaGuid, type SchemaType, schemaTypes } from '@gregor/schemas'
-import { type Contract, metadataIn, requireSmall, ruleSetIn } from './contract.ts'
+import { type Contract, metadataIn, requireKnownRuleKeys, requireSmall, ruleSetIn } from './contract.ts'
 import { errors } from './errors.ts'
 import { type Fields, integerIn, objectsIn, required, textIn } from './fields.ts'
 
@@ -70,6 +70,7 @@ export function readDraft(fields: Fields): Draft {
     throw errors.tooLarge('The schema is larger than 1 MiB. Split it into schemas that refer to each other.')
   }
   requireSmall({ ...content, schema: undefined })
+  requireKnownRuleKeys(content.ruleSet)
   // Some clients send id -1 and version 0 for none.
   const id = integerIn(fields, 'id') ?? -1
   const version = integerIn(fields, 'version') ?? 0

@@ -1,5 +1,5 @@
 import type { Config, Mode } from './config.ts'
-import { requireSmall } from './contract.ts'
+import { requireKnownRuleKeys, requireSmall } from './contract.ts'
 import type { Decision } from './decision.ts'
 import { purge } from './deleting.ts'
 import { errors } from './errors.ts'
@@ -19,6 +19,7 @@ export function setConfig(
 ): Decision<null> {
   requireWritable(state, scope)
   requireSmall(config)
+  for (const ruleSet of [config.defaultRuleSet, config.overrideRuleSet]) requireKnownRuleKeys(ruleSet)
   return {
     entries: [{ type: 'CONFIG', subject: scope, value: { ...state.configs.get(scope), ...config } }],
     answer: null

@@ -15,7 +15,11 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
 
 /** The indexes of the branches in the order in which a plain value tries them: those that keep it exactly come first. */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  const ranks = branches.map((branch) => rankOf(branch, json))
+  // Bytes hold only some texts, so the branch of a text would otherwise depend on its characters.
+  const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
+  const ranks = branches.map((branch) =>
+    isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)
+  )
   return [...ranks.keys()].toSorted((a, b) => ranks[a]! - ranks[b]!)
 }
 

@@ -192,6 +192,8 @@ describe('a decimal', () => {
 describe('a plain value', () => {
   test.each([
     [['double', 'long'], '9007199254740993', '{"long":9007199254740993}'],
+    [['null', 'bytes', 'string'], '"café"', '{"string":"café"}'],
+    [[{ type: 'fixed', name: 'F', size: 2 }, 'string'], '"ab"', '{"string":"ab"}'],
     [['float', 'int'], '16777217', '{"int":16777217}'],
     [['float', 'long'], '123456790', '{"long":123456790}'],
     [['float', 'double'], '1e300', '{"double":1e+300}'],
