@@ -57,6 +57,17 @@ test('every route writes a decimal from a number, refuses it in quotes, and read
   expect(standard.json[0].value).toBe('09')
 })
 
+test('null is a tombstone in v2 and v3, and every route encodes the null branch when it is named', async () => {
+  await curl.createTopic('nulls')
+  const id = await register('nulls-value', ['null', 'long'])
+  const { length } = await writeEverywhere('nulls', id, '{"null":null}')
+  await curl.post('/v1/topics/nulls?schema=latest', 'null')
+  await curl.post('/topics/nulls', { value_schema_id: id, records: [{ value: null }] }, v2('avro'))
+  await curl.post(`${await curl.v3()}/topics/nulls/records`, { value: { data: null } })
+  const { base64 } = asBytes(`${prefix(id)} 00`)
+  expect((await storedIn('nulls')).map(({ value }) => value)).toEqual([...Array(length + 1).fill(base64), null, null])
+})
+
 describe('records of other writers', () => {
   let ids: Record<string, number>
 
