@@ -95,7 +95,7 @@ test('without a login, every route that is not meant for everybody answers 401',
     if ((await http(url, { method: method!, headers: { 'x-gregor-console': '1' } })).status !== 401) open.push(path!)
   }
   expect([...new Set(open)].join(' ')).toBe(
-    '/metrics /healthz /readyz /in-sync /balance /groups/history / /console/ /console/{file} /console/api/session'
+    '/metrics /healthz /readyz /caught-up /in-sync /balance /groups/history / /console/ /console/{file} /console/api/session'
   )
 })
 

@@ -7,6 +7,7 @@ import { repository } from '../support/sources.ts'
 const read = (...path: readonly string[]): string => readFileSync(join(repository, ...path), 'utf8')
 
 const elsewhere: Readonly<Record<string, string>> = {
+  platforms: 'It has no steps.',
   'plan-a-cluster': 'It has no steps.',
   'install-with-systemd': 'test/deploy/systemd.test.ts installs the unit, and kills its broker.',
   'run-in-containers': 'test/compose starts the containers, and kills them.',

@@ -141,14 +141,14 @@ export const questions: Readonly<Record<string, Question>> = {
       groupId: 'classic',
       topics: [{ name, partitionIndexes: partitions }],
       // These names have the same coordinator, so one broker responds without an error.
-      groups: ['classic', ''].map((groupId) => ({
+      groups: ['classic', 'listeners'].map((groupId) => ({
         groupId,
         topics: [{ ...byIds(full, version, 10), partitionIndexes: partitions }]
       })),
       requireStable: true
     })
   },
-  FindCoordinator: { ask: () => ({ key: 'classic', keyType: 0, coordinatorKeys: ['classic', ''] }) },
+  FindCoordinator: { ask: () => ({ key: 'classic', keyType: 0, coordinatorKeys: ['classic', 'listeners'] }) },
   JoinGroup: {
     ask: async (full, version, broker) => {
       const groupId = await full.keyOf(broker, 0)
@@ -401,7 +401,7 @@ export const questions: Readonly<Record<string, Question>> = {
     })
   },
   ConsumerGroupDescribe: {
-    ask: () => ({ groupIds: [''], includeAuthorizedOperations: true }),
+    ask: () => ({ groupIds: ['listeners'], includeAuthorizedOperations: true }),
     // The consumer subscribes by name.
     empty: ['groups.members.subscribedTopicRegex']
   },

@@ -350,9 +350,9 @@ export class FullCluster {
     await this.commit('classic', this.member)
     await this.#until('a consumer has partitions', async () => {
       const { memberEpoch, assignment } = await (
-        await this.coordinator('', 0)
+        await this.coordinator('listeners', 0)
       ).request(ConsumerGroupHeartbeatApi, 1, {
-        groupId: '',
+        groupId: 'listeners',
         memberId: 'consumer',
         memberEpoch: 0,
         instanceId: 'instance',
@@ -362,7 +362,7 @@ export class FullCluster {
         topicPartitions: []
       })
       if ((assignment?.topicPartitions.length ?? 0) === 0) return false
-      await this.commit('', { memberId: 'consumer', generationId: memberEpoch })
+      await this.commit('listeners', { memberId: 'consumer', generationId: memberEpoch })
       return true
     })
     await this.#until('a worker has partitions', async () => {

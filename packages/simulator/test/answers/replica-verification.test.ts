@@ -7,6 +7,8 @@ import { FullCluster } from './full-cluster.ts'
 let full: FullCluster
 beforeAll(async () => {
   full = await FullCluster.start()
+  // The last transaction marker may not have reached the follower yet.
+  await full.cluster.run(500, () => false)
 }, 60_000)
 
 test.each([
