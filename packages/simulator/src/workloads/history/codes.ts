@@ -150,8 +150,15 @@ export const EXPECTED_CODES = {
   ShareGroupHeartbeat: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH]),
   ShareSession: new Set<number>([E.NONE, E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH]),
   ShareFetch: new Set<number>([E.NONE, ...LEADER]),
-  // COORDINATOR_NOT_AVAILABLE: they are not saved yet.
-  ShareAcknowledge: new Set<number>([E.NONE, ...LEADER, E.INVALID_RECORD_STATE, E.COORDINATOR_NOT_AVAILABLE]),
+  // COORDINATOR_NOT_AVAILABLE: they are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has not read an ordered record
+  // whose lock it inherits. Java's share consumer retries both, as it does every retriable error.
+  ShareAcknowledge: new Set<number>([
+    E.NONE,
+    ...LEADER,
+    E.INVALID_RECORD_STATE,
+    E.COORDINATOR_NOT_AVAILABLE,
+    E.COORDINATOR_LOAD_IN_PROGRESS
+  ]),
   AlterShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR, E.NON_EMPTY_GROUP]),
   DescribeShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR])
 } as const
