@@ -236,6 +236,27 @@ describe('two log dirs', () => {
   )
 
   procedure(
+    ['no-active-controller.md'],
+    'all voters continue with what is left of their metadata logs',
+    async ({ site }) => {
+      const voters = [1, 2, 3]
+      const logOfVoter = (id: number): string => join(firstDisk(site, id), 'metadata')
+      await site.untilHealthy()
+      for (const id of voters) site.cluster.process(id).signal('SIGSTOP')
+      for (const id of voters) await cp(logOfVoter(id), join(site.home(id), 'shorter'), { recursive: true })
+      for (const id of voters) site.cluster.process(id).signal('SIGCONT')
+      await retry('changing a config', () => site.gregor('configs set topic orders segment.ms=604800001'))
+      await site.kill(...voters)
+      for (const id of voters) {
+        await rm(logOfVoter(id), { recursive: true })
+        await rename(join(site.home(id), 'shorter'), logOfVoter(id))
+        await rm(`${logOfVoter(id)}.end`)
+      }
+      await site.start(...voters)
+    }
+  )
+
+  procedure(
     ['controller-unstable.md', 'metadata-slow.md'],
     'the metadata log gets a disk of its own',
     async ({ site, orders, killAfterwards }) => {

@@ -192,7 +192,16 @@ describe('two versions', () => {
   )
 
   procedure(['restart-and-upgrade'], 'it goes back to the earlier version under load', async ({ site, orders }) => {
-    await site.kafka('kafka-features', 'describe')
+    await site.start(4)
+    await site.untilHealthy()
+    await site.move(['orders'], [4, 1, 2])
+    await site.gregor('brokers drain 4')
+    await site.stop(4)
+    await site.gregor('brokers remove 4')
+    expect(await site.kafka('kafka-features', 'describe')).toMatch(/gregor\.version.*FinalizedVersionLevel: 2/)
+    for (const level of ['gregor.version=1', 'share.version=0'])
+      await site.kafka('kafka-features', `downgrade --feature ${level}`)
     await orders.underLoad(() => install(site, released))
+    await site.gregor('queue enable')
   })
 })

@@ -1,7 +1,9 @@
 // Runbooks whose remedy changes a topic, a transaction, a queue or the bucket.
 import { afterAll, describe, expect } from '@jest/globals'
 import { listAll } from '@gregor/tier'
+import { bodyOf } from '@gregor/tier/bucket'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { FaultyProxy, pass, refuse } from '../tier/faulty-proxy.ts'
 import { retry } from './support/client.ts'
 import { type Ledger, messages } from './support/ledger.ts'
 import { proceduresOn, type Stage } from './support/procedure.ts'
@@ -105,17 +107,28 @@ describe('replicas', () => {
 
 describe('queues and the bucket', () => {
   let store: TestStore
+  let proxy: FaultyProxy
   const procedure = proceduresOn(async () => {
     store = await startTestStore()
-    return { settings: () => store.settings }
+    proxy = new FaultyProxy(store.port)
+    for (const id of [1, 2, 3]) await proxy.listenFor(id)
+    return { settings: ({ id }) => ({ ...store.settings, 'gregor.tier.endpoint': proxy.endpointOf(id) }) }
   })
-  afterAll(() => store?.dispose())
+  afterAll(async () => {
+    proxy?.close()
+    await store?.dispose()
+  })
   const tiered = { 'remote.storage.enable': true, 'local.retention.ms': 1000 }
 
   const untilOnlyInBucket = ({ client, topic, entries }: Ledger) =>
     retry('uploading', async () =>
       expect(await client.offset(topic, 'localStart')).toBeGreaterThan(entries.at(-1)!.offset)
     )
+
+  async function objectsOf({ client, topic }: Ledger): Promise<string[]> {
+    const { topicId } = await client.describe(topic)
+    return (await listAll(store.bucket, '')).map(({ key }) => key).filter((key) => key.includes(`${topicId}/0/`))
+  }
 
   procedure(
     ['dead-letters-dropped.md'],
@@ -182,26 +195,48 @@ describe('queues and the bucket', () => {
     }
   )
 
-  procedure(['bucket-fails.md'], 'wrong keys are replaced', async ({ site, createTopic }) => {
-    const ledger = await createTopic('forbidden', [1, 2, 3], tiered)
-    site.edit(1, { 'gregor.tier.secret.access.key': 'outdated' })
-    await site.stop(1)
-    await site.start(1)
-    await site.untilLeads(1, ['forbidden'])
-    await ledger.write(messages('waiting', 100))
-    await site.untilReported('doctor', /bucket/)
-    site.edit(1, store.settings)
-    await site.restart(1)
+  for (const key of ['gregor.tier.secret.access.key', 'gregor.tier.bucket']) {
+    procedure(['bucket-fails.md'], `a wrong ${key} is corrected`, async ({ site, createTopic }) => {
+      const ledger = await createTopic(key, [1, 2, 3], tiered)
+      site.edit(1, { [key]: 'wrong' })
+      await site.stop(1)
+      await site.start(1)
+      await site.untilLeads(1, [key])
+      await ledger.write(messages('waiting', 100))
+      await site.untilReported('doctor', /PROBLEM.*bucket/)
+      site.edit(1, { [key]: store.settings[key]! })
+      await site.restart(1)
+      await untilOnlyInBucket(ledger)
+    })
+  }
+
+  procedure(['bucket-fails.md'], 'uploads continue when the quota is raised', async ({ site, createTopic }) => {
+    proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(507, 'QuotaExceeded') : pass)(passage)
+    const ledger = await createTopic('full', [1, 2, 3], tiered)
+    await site.untilReported('why full-0', /quota|is full/i)
+    proxy.treat = pass
     await untilOnlyInBucket(ledger)
+  })
+
+  procedure(['bucket-fails.md'], 'an intact version of a damaged object is put back', async ({ site, createTopic }) => {
+    const ledger = await createTopic('flipped', [1, 2, 3], tiered)
+    await untilOnlyInBucket(ledger)
+    const [key] = (await objectsOf(ledger)) as [string]
+    const intact = await store.bucket.get(key)
+    const damaged = Buffer.from(intact)
+    damaged[1000]! ^= 1
+    await store.bucket.put(key, bodyOf(damaged))
+    expect((await site.tryGregor('consume flipped')).code).toBe(1)
+    await site.untilReported('why flipped-0', key.split('/').at(-1)!)
+    await store.bucket.put(key, bodyOf(intact))
+    await ledger.check()
   })
 
   procedure(['bucket-fails.md'], 'the records of lost objects are given up, and uploads continue', async (stage) => {
     const { site, createTopic } = stage
     const ledger = await createTopic('missing', [1, 2, 3], tiered)
     await untilOnlyInBucket(ledger)
-    const { topicId } = await site.client.describe('missing')
-    for (const { key } of await listAll(store.bucket, ''))
-      if (key.includes(`${topicId}/0/`)) await store.bucket.delete(key)
+    for (const key of await objectsOf(ledger)) await store.bucket.delete(key)
     await site.stop(1)
     await site.start(1)
     await site.untilLeads(1, ['missing'])
