@@ -34,9 +34,9 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 }
 
 /**
- * The leader lives. It knows that this log agrees up to `commit`; when the log is shorter, it was lost since then, and the
- * leader is told so. An older disk may also have come back with entries that were never committed, so the commit index counts only
- * once the log ends with an entry of this leader.
+ * The leader knows that this log agrees up to `commit`. If the log is shorter, entries were lost since then, and the follower
+ * reports that. An older disk may also have come back with entries that were never committed, so the follower accepts the commit
+ * index only once its log ends with an entry of this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message
