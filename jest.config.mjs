@@ -1,19 +1,33 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
+
+/** Maps each entry in the `exports` of each package to its source, so that tests need no build. */
+function sourceOfImports() {
+  const packages = new URL('packages/', import.meta.url)
+  const mapper = {}
+  for (const group of readdirSync(packages)) {
+    for (const directory of readdirSync(new URL(group, packages))) {
+      const { name, exports = {} } = JSON.parse(
+        readFileSync(new URL(`${group}/${directory}/package.json`, packages), 'utf8')
+      )
+      for (const [entry, target] of Object.entries(exports)) {
+        const compiled = (target.import ?? target).default
+        const source = compiled?.replace('./dist/', 'src/').replace(/\.js$/, '.ts').replace('*', '$$1')
+        if (source)
+          mapper[`^${name}${entry.slice(1).replace('*', '(.*)')}$`] =
+            `<rootDir>/packages/${group}/${directory}/${source}`
+      }
+    }
+  }
+  return mapper
+}
 
 /** Everything that needs only Node: unit tests of every package and the cluster suites. */
 export default {
   testEnvironment: '<rootDir>/test/support/environment.mjs',
   extensionsToTreatAsEsm: ['.ts'],
-  testMatch: ['<rootDir>/packages/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],
-  moduleNameMapper: {
-    '^raft-ts$': '<rootDir>/packages/raft-ts/src/index.ts',
-    '^@gregor/protocol/messages/(.*)$': '<rootDir>/packages/protocol/src/messages/$1.ts',
-    '^@gregor/metadata/acls$': '<rootDir>/packages/metadata/src/acls/index.ts',
-    '^@gregor/server/node$': '<rootDir>/packages/server/src/node/index.ts',
-    '^@gregor/simulator/world$': '<rootDir>/packages/simulator/src/world/index.ts',
-    '^@gregor/(base|tier|cli|migrate|schemas|http|registry|rest|console-api)/(.*)$': '<rootDir>/packages/$1/src/$2.ts',
-    '^@gregor/([a-z-]+)$': '<rootDir>/packages/$1/src/index.ts'
-  },
+  testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],
+  moduleNameMapper: sourceOfImports(),
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist', '<rootDir>/.tmp', '<rootDir>/deploy'],
   transform: {
     '^.+\\.ts$': [

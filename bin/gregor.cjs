@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The `gregor` command of the published package. In a clone it is packages/server/bin/gregor.cjs.
+// The `gregor` command of the published package. In a clone it is packages/apps/server/bin/gregor.cjs.
 'use strict'
 
 require('./check-node.cjs').checkNode()

@@ -2,7 +2,7 @@
 // that are installed here: what differs from this build is Gregor's own code.
 //   node scripts/build-commit.mjs COMMIT
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -19,7 +19,7 @@ if (found.status !== 0) {
 const commit = found.stdout.trim()
 const folder = join(root, '.tmp', 'builds', commit.slice(0, 12))
 if (!existsSync(folder)) build()
-console.log(join(folder, 'packages/server/bin/gregor.cjs'))
+console.log(join(folder, packagesOf(folder).get('@gregor/server'), 'bin/gregor.cjs'))
 
 /** Elsewhere first: who finds the folder finds all of it. */
 function build() {
@@ -31,9 +31,9 @@ function build() {
     execFileSync('tar', ['-xf', sources], { cwd: staging })
     rmSync(sources)
     linkModules(staging)
-    const hasTesting = existsSync(join(staging, 'packages/testing'))
+    const packages = packagesOf(staging)
     const compiler = join(root, 'node_modules/typescript/bin/tsc')
-    run(staging, compiler, '-b', hasTesting ? 'packages/testing' : 'packages/server')
+    run(staging, compiler, '-b', packages.get('@gregor/testing') ?? packages.get('@gregor/server'))
     if (existsSync(join(staging, 'scripts/bundle.mjs'))) run(staging, 'scripts/bundle.mjs')
     renameSync(staging, folder)
   } catch (error) {
@@ -49,13 +49,19 @@ function run(cwd, ...args) {
   if (status !== 0) throw new Error(`cannot build ${commit}: ${args.join(' ')} says\n${stdout}${stderr}`)
 }
 
+/** Maps package names to directories. The lock file has them for every commit, whatever its layout. */
+function packagesOf(checkout) {
+  const { packages } = JSON.parse(readFileSync(join(checkout, 'package-lock.json'), 'utf8'))
+  const links = Object.entries(packages).filter(([, { link }]) => link)
+  return new Map(links.map(([path, { resolved }]) => [path.replace('node_modules/', ''), resolved]))
+}
+
 /** Its own packages, and those of others that this version has installed. */
 function linkModules(staging) {
   const modules = join(staging, 'node_modules')
   mkdirSync(join(modules, '@gregor'), { recursive: true })
-  for (const name of readdirSync(join(staging, 'packages'))) {
-    if (name === 'raft-ts') symlinkSync('../packages/raft-ts', join(modules, name))
-    else symlinkSync(`../../packages/${name}`, join(modules, '@gregor', name))
+  for (const [name, directory] of packagesOf(staging)) {
+    symlinkSync(join(name.startsWith('@') ? '../..' : '..', directory), join(modules, name))
   }
   for (const name of readdirSync(join(root, 'node_modules'))) {
     if (name === '@gregor' || name === 'raft-ts' || name.startsWith('.')) continue

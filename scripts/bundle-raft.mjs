@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { mergeTypes } from './bundle/types.mjs'
 
-const compiled = (name) => fileURLToPath(new URL(`../packages/raft-ts/dist/${name}`, import.meta.url))
+const compiled = (name) => fileURLToPath(new URL(`../packages/shared/raft-ts/dist/${name}`, import.meta.url))
 const bundle = await rolldown({ input: compiled('index.js') })
 await bundle.write({ file: compiled('index.cjs'), format: 'cjs' })
 await bundle.close()

@@ -1,7 +1,7 @@
 // Merges the compiled packages, and what they use of others, into the files of the published package `gregor`, in dist:
 // scripts/bundle/groups.mjs says which there are.
 // Node spends about a millisecond on each file that it loads, and npm about as much on each that it installs. Functions
-// and classes keep their names, and source maps lead to the TypeScript (`node --enable-source-maps`). packages/server/bin/gregor.cjs
+// and classes keep their names, and source maps lead to the TypeScript (`node --enable-source-maps`). packages/apps/server/bin/gregor.cjs
 // uses the result, too.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
@@ -16,7 +16,7 @@ import { ownCopies } from './bundle/own-copies.mjs'
 import { shrinkLibraries } from './bundle/shrink-libraries.mjs'
 
 const require = createRequire(import.meta.url)
-const { isBundleFresh } = require('../packages/server/bin/fresh-bundle.cjs')
+const { isBundleFresh } = require('../packages/apps/server/bin/fresh-bundle.cjs')
 if (isBundleFresh()) process.exit(0)
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -33,14 +33,14 @@ const unused = ['@grpc/proto-loader']
 const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
 
 await merge({
-  cli: compiled('server/dist/cli.js'),
+  cli: compiled('apps/server/dist/cli.js'),
   ...libraries('.js'),
   // Loaded by threads or processes of their own.
-  'batch-worker': compiled('server/dist/io/batch-worker.js'),
-  'compaction-worker': compiled('server/dist/io/compaction-worker.js'),
-  'record-worker': compiled('console-api/dist/io/record-worker.js'),
-  'schema-worker': compiled('schemas/dist/io/schema-worker.js'),
-  'survey-worker': compiled('server/dist/io/survey-worker.js')
+  'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
+  'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
+  'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
+  'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),
+  'survey-worker': compiled('apps/server/dist/io/survey-worker.js')
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
@@ -76,7 +76,7 @@ async function merge(input) {
     // Else a constant that two files share, such as the version, becomes a file of its own.
     optimization: { inlineConst: { mode: 'all' } },
     // Modules of the packages do nothing but declare: those of which nothing is used are left out.
-    treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/dist\//, sideEffects: false }] },
+    treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
       { name: 'what-stays-empty', load: (id) => (unusedOfForge.test(id) ? '' : null) },
@@ -125,12 +125,12 @@ function withMap(id) {
  * versions of Node without it.
  */
 function copyBinaries() {
-  const level = dirname(resolveFrom(resolveFrom(compiled('log/package.json'), 'level'), 'classic-level'))
+  const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))
   cpSync(join(level, 'prebuilds'), join(staging, 'prebuilds'), {
     recursive: true,
     filter: (path) => !/android|ia32|armv6/.test(path.slice(level.length))
   })
-  const zstd = dirname(resolveFrom(compiled('protocol/package.json'), '@bokuweb/zstd-wasm'))
+  const zstd = dirname(resolveFrom(compiled('shared/protocol/package.json'), '@bokuweb/zstd-wasm'))
   cpSync(join(zstd, 'zstd.wasm'), join(staging, 'zstd.wasm'))
 }
 

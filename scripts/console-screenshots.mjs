@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import kafkajs from 'kafkajs'
-import { layOutCluster, startLocalCluster } from '../packages/server/dist/index.js'
+import { layOutCluster, startLocalCluster } from '../packages/apps/server/dist/index.js'
 import { freePortRange } from './bench/ports.mjs'
 import { launchChromium } from './console/chromium.mjs'
 

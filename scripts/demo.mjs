@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import kafkajs from 'kafkajs'
-import { layOutCluster, portProblem, startLocalCluster } from '../packages/server/dist/index.js'
+import { layOutCluster, portProblem, startLocalCluster } from '../packages/apps/server/dist/index.js'
 
 const { Kafka, logLevel, Partitioners } = kafkajs
 const host = process.env.GREGOR_HOST ?? '127.0.0.1'

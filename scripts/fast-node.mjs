@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isFastNode } from '../packages/server/dist/node-advice.js'
+import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const folder = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(folder, 'node_modules')

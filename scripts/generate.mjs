@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const generators = {
-  /** Codecs of Kafka's messages, from packages/protocol/src/schema. */
+  /** Codecs of Kafka's messages, from packages/shared/protocol/src/schema. */
   protocol: ['npm', 'run', '--silent', '-w', '@gregor/protocol', 'generate', '--'],
   /** Codecs of the messages between brokers, from proto. */
   rpc: ['npm', 'run', '--silent', '-w', '@gregor/rpc', 'generate', '--'],

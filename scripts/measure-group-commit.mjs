@@ -3,8 +3,8 @@
 // file, once with one sync of the journal. Files are written behind the journal; that they come to is part of the time per round
 // when rounds follow each other without a pause.
 import { parseArgs } from 'node:util'
-import { LeaderEpoch } from '../packages/base/dist/index.js'
-import { buildRecordBatch } from '../packages/protocol/dist/index.js'
+import { LeaderEpoch } from '../packages/shared/base/dist/index.js'
+import { buildRecordBatch } from '../packages/shared/protocol/dist/index.js'
 import { openLogs } from './bench/logs.mjs'
 
 const { values: options } = parseArgs({

@@ -1,6 +1,6 @@
 // How long a node takes to load cluster metadata from a snapshot: `node scripts/measure-metadata-load.mjs [PARTITIONS]`.
-import { BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '../packages/base/dist/index.js'
-import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '../packages/metadata/dist/index.js'
+import { BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '../packages/shared/base/dist/index.js'
+import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '../packages/broker/metadata/dist/index.js'
 
 const partitions = Number(process.argv[2] ?? 100_000)
 const perTopic = 1000

@@ -3,9 +3,9 @@
 // the last record is read from every partition and a new one is acknowledged by all in-sync replicas.
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { buildRecordBatch, lastOffsetOf } from '../packages/protocol/dist/index.js'
-import { FetchApi } from '../packages/protocol/dist/messages/fetch.js'
-import { ListOffsetsApi } from '../packages/protocol/dist/messages/list-offsets.js'
+import { buildRecordBatch, lastOffsetOf } from '../packages/shared/protocol/dist/index.js'
+import { FetchApi } from '../packages/shared/protocol/dist/messages/fetch.js'
+import { ListOffsetsApi } from '../packages/shared/protocol/dist/messages/list-offsets.js'
 import { startCluster } from './bench/cluster.mjs'
 import { eventually } from './bench/eventually.mjs'
 import { encodeProduce, sendProduce } from './bench/produce.mjs'

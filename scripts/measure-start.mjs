@@ -1,7 +1,7 @@
 // What the start of a process costs: `gregor --version`, and `gregor server FILE` for one broker with an empty disk, until its
 // first log line and until it serves clients. Processor time (of all threads, user and system) says more than the clock where
 // other work shares the machine. Prints the median and the range.
-//   node scripts/measure-start.mjs [--rounds 15] [--bin packages/server/bin/gregor.cjs] [--port 31092]
+//   node scripts/measure-start.mjs [--rounds 15] [--bin packages/apps/server/bin/gregor.cjs] [--port 31092]
 // GREGOR_BUNDLE=off measures the files of the packages in place of the merged one.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,12 +11,12 @@ import { join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { brokerProperties, layOutCluster } from '../packages/server/dist/index.js'
+import { brokerProperties, layOutCluster } from '../packages/apps/server/dist/index.js'
 
 const { values: options } = parseArgs({
   options: {
     rounds: { type: 'string', default: '15' },
-    bin: { type: 'string', default: fileURLToPath(new URL('../packages/server/bin/gregor.cjs', import.meta.url)) },
+    bin: { type: 'string', default: fileURLToPath(new URL('../packages/apps/server/bin/gregor.cjs', import.meta.url)) },
     port: { type: 'string', default: '31092' }
   }
 })

@@ -4,4 +4,4 @@ import { fastNode } from './fast-node.mjs'
 
 process.env.GREGOR_NODE = fastNode()
 process.argv.splice(2, 0, 'dev')
-createRequire(import.meta.url)('../packages/server/bin/gregor.cjs')
+createRequire(import.meta.url)('../packages/apps/server/bin/gregor.cjs')

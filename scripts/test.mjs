@@ -49,7 +49,7 @@ const suites = {
   /** The commands of README and docs, as a reader runs them. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
   /** Whether planted bugs are found: a command of the simulator, and its options. */
-  mutants: { command: ['packages/simulator/dist/io/mutant-command.js'] },
+  mutants: { command: ['packages/testing/simulator/dist/io/mutant-command.js'] },
   /** The examples, as their READMEs say. */
   examples: { config: oneByOne },
   /** Real Kafka clients against real brokers; each file says what it needs. `scripts/install-interop.sh` installs it. */
@@ -65,7 +65,7 @@ const suites = {
   /** Each state of a partition against each event that can happen to it, in clusters that come from a real Kafka. */
   crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
   /** Our schemas against Kafka's, which are in the folder that GREGOR_KAFKA_MESSAGES names. */
-  schemas: { config: { testMatch: ['<rootDir>/packages/protocol/test/reference/**/*.reference.ts'] } }
+  schemas: { config: { testMatch: ['<rootDir>/packages/shared/protocol/test/reference/**/*.reference.ts'] } }
 }
 
 const given = process.argv.slice(2)
@@ -96,7 +96,7 @@ function run(command, ...args) {
 function searches() {
   const drawn = new RegExp(`'fast-check'|\\b(?:${Object.keys(fewSeeds).join('|')})\\b`)
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => /^[^/]+\/test\/.*\.test\.ts$/.test(path))
+    .filter((path) => /^[^/]+\/[^/]+\/test\/.*\.test\.ts$/.test(path))
     .filter((path) => path.includes('/power-cuts/') || drawn.test(readFileSync(join(root, 'packages', path), 'utf8')))
     .map((path) => `<rootDir>/packages/${path}`)
 }

@@ -1,4 +1,4 @@
-import { buildRecordBatch, NO_PRODUCER_ID } from '../../packages/protocol/dist/index.js'
+import { buildRecordBatch, NO_PRODUCER_ID } from '../../packages/shared/protocol/dist/index.js'
 
 /** A batch of about `batchBytes`, as a producer fills one with records of `recordBytes`; at least one record. */
 export function batchOf(recordBytes, batchBytes = 16_384) {

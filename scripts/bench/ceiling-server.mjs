@@ -15,14 +15,14 @@ import {
   encodeResponse,
   ErrorCode,
   FrameSplitter
-} from '../../packages/protocol/dist/index.js'
-import { ApiVersionsApi } from '../../packages/protocol/dist/messages/api-versions.js'
-import { CreateTopicsApi } from '../../packages/protocol/dist/messages/create-topics.js'
-import { InitProducerIdApi } from '../../packages/protocol/dist/messages/init-producer-id.js'
-import { ListOffsetsApi } from '../../packages/protocol/dist/messages/list-offsets.js'
-import { MetadataApi } from '../../packages/protocol/dist/messages/metadata.js'
-import { ProduceApi } from '../../packages/protocol/dist/messages/produce.js'
-import { readNodeConfig } from '../../packages/server/dist/config/node-config.js'
+} from '../../packages/shared/protocol/dist/index.js'
+import { ApiVersionsApi } from '../../packages/shared/protocol/dist/messages/api-versions.js'
+import { CreateTopicsApi } from '../../packages/shared/protocol/dist/messages/create-topics.js'
+import { InitProducerIdApi } from '../../packages/shared/protocol/dist/messages/init-producer-id.js'
+import { ListOffsetsApi } from '../../packages/shared/protocol/dist/messages/list-offsets.js'
+import { MetadataApi } from '../../packages/shared/protocol/dist/messages/metadata.js'
+import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
+import { readNodeConfig } from '../../packages/apps/server/dist/config/node-config.js'
 
 const PARTITIONS = 6
 /** For the other processes to start. */

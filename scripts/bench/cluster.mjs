@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startLocalCluster } from '../../packages/server/dist/index.js'
+import { startLocalCluster } from '../../packages/apps/server/dist/index.js'
 import { freePorts } from './ports.mjs'
 import { processUsage } from './process-usage.mjs'
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect as connectPlainly } from 'node:net'
 import { connect as connectSecurely } from 'node:tls'
-import { decodeResponse, encodeRequest, FrameSplitter } from '../../packages/protocol/dist/index.js'
+import { decodeResponse, encodeRequest, FrameSplitter } from '../../packages/shared/protocol/dist/index.js'
 
 /** The certificates of listeners with TLS, by port. */
 export const certificates = new Map()

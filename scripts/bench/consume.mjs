@@ -1,5 +1,10 @@
-import { BATCH_HEADER_BYTES, batchBytesOf, hasWholeBatch, lastOffsetOf } from '../../packages/protocol/dist/index.js'
-import { FetchApi } from '../../packages/protocol/dist/messages/fetch.js'
+import {
+  BATCH_HEADER_BYTES,
+  batchBytesOf,
+  hasWholeBatch,
+  lastOffsetOf
+} from '../../packages/shared/protocol/dist/index.js'
+import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 
 const FETCH_VERSION = 17
 

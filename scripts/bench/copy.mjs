@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { AlterPartitionReassignmentsApi } from '../../packages/protocol/dist/messages/alter-partition-reassignments.js'
+import { AlterPartitionReassignmentsApi } from '../../packages/shared/protocol/dist/messages/alter-partition-reassignments.js'
 import { batchOf } from './batches.mjs'
 import { startCluster } from './cluster.mjs'
 import { openConnection, withConnection } from './connection.mjs'

@@ -1,4 +1,4 @@
-import { buildRecordBatch } from '../../packages/protocol/dist/index.js'
+import { buildRecordBatch } from '../../packages/shared/protocol/dist/index.js'
 import { startCluster } from './cluster.mjs'
 import { withConnection } from './connection.mjs'
 import { eventually } from './eventually.mjs'

@@ -5,13 +5,13 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { brokerReady } from '../../packages/server/dist/index.js'
+import { brokerReady } from '../../packages/apps/server/dist/index.js'
 import { medians } from './measured.mjs'
 import { freePortsOfHost } from './ports.mjs'
 import { processUsage } from './process-usage.mjs'
 import { createTopic } from './topics.mjs'
 
-const gregor = fileURLToPath(new URL('../../packages/server/bin/gregor.cjs', import.meta.url))
+const gregor = fileURLToPath(new URL('../../packages/apps/server/bin/gregor.cjs', import.meta.url))
 const client = fileURLToPath(new URL('host-client.mjs', import.meta.url))
 const PAIRS = 5
 const PARTITIONS_OF_BROKER = 6

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { noMetrics, PartitionIndex, silentLogger, TopicId } from '../../packages/base/dist/index.js'
-import { defaultBrokerConfig, defaultTopicConfig } from '../../packages/config/dist/index.js'
-import { nodeFileSystem, noFolderLocks, openLogManager } from '../../packages/log/dist/index.js'
-import { nodeClock, nodeRandom, nodeScheduler } from '../../packages/server/dist/io/node-ports.js'
+import { noMetrics, PartitionIndex, silentLogger, TopicId } from '../../packages/shared/base/dist/index.js'
+import { defaultBrokerConfig, defaultTopicConfig } from '../../packages/shared/config/dist/index.js'
+import { nodeFileSystem, noFolderLocks, openLogManager } from '../../packages/broker/log/dist/index.js'
+import { nodeClock, nodeRandom, nodeScheduler } from '../../packages/apps/server/dist/io/node-ports.js'
 
 /** The id of the topic that is measured. */
 export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'

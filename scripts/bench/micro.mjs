@@ -1,16 +1,16 @@
 import { Bench } from 'tinybench'
-import { LeaderEpoch } from '../../packages/base/dist/index.js'
+import { LeaderEpoch } from '../../packages/shared/base/dist/index.js'
 import {
   crc32c,
   decodeRequestBody,
   decodeRequestHeader,
   encodeRequest,
   encodeResponse
-} from '../../packages/protocol/dist/index.js'
-import { FetchApi } from '../../packages/protocol/dist/messages/fetch.js'
-import { ProduceApi } from '../../packages/protocol/dist/messages/produce.js'
-import { MemoryLog, RaftNode, votersOnly } from '../../packages/raft-ts/dist/index.js'
-import { LeaderMessage } from '../../packages/rpc/dist/index.js'
+} from '../../packages/shared/protocol/dist/index.js'
+import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
+import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
+import { MemoryLog, RaftNode, votersOnly } from '../../packages/shared/raft-ts/dist/index.js'
+import { LeaderMessage } from '../../packages/broker/rpc/dist/index.js'
 import { batchOf } from './batches.mjs'
 import { openLogs, TOPIC_ID } from './logs.mjs'
 import { rounded } from './measured.mjs'

@@ -1,4 +1,4 @@
-import { planLeaders, planMoves, unplaceable } from '../../packages/metadata/dist/index.js'
+import { planLeaders, planMoves, unplaceable } from '../../packages/broker/metadata/dist/index.js'
 import { medians } from './measured.mjs'
 
 const PARTITIONS = 100_000

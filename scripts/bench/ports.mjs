@@ -1,5 +1,5 @@
-import { portStep } from '../../packages/server/dist/host/port-step.js'
-import { portProblem } from '../../packages/server/dist/index.js'
+import { portStep } from '../../packages/apps/server/dist/host/port-step.js'
+import { portProblem } from '../../packages/apps/server/dist/index.js'
 
 /** Below the range from which the kernel takes ports for outgoing connections, so that none of those can grab ours. */
 const LOWEST = 20_000

@@ -1,5 +1,5 @@
-import { decodeResponse, encodeRequest } from '../../packages/protocol/dist/index.js'
-import { ProduceApi } from '../../packages/protocol/dist/messages/produce.js'
+import { decodeResponse, encodeRequest } from '../../packages/shared/protocol/dist/index.js'
+import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
 
 const PRODUCE_VERSION = 13
 /** As the clients of Java and librdkafka do it. */

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { ZERO_TOPIC_ID } from '../../packages/base/dist/index.js'
-import { ErrorCode } from '../../packages/protocol/dist/index.js'
-import { CreateTopicsApi } from '../../packages/protocol/dist/messages/create-topics.js'
-import { ListOffsetsApi } from '../../packages/protocol/dist/messages/list-offsets.js'
-import { MetadataApi } from '../../packages/protocol/dist/messages/metadata.js'
+import { ZERO_TOPIC_ID } from '../../packages/shared/base/dist/index.js'
+import { ErrorCode } from '../../packages/shared/protocol/dist/index.js'
+import { CreateTopicsApi } from '../../packages/shared/protocol/dist/messages/create-topics.js'
+import { ListOffsetsApi } from '../../packages/shared/protocol/dist/messages/list-offsets.js'
+import { MetadataApi } from '../../packages/shared/protocol/dist/messages/metadata.js'
 import { openConnection, withConnection } from './connection.mjs'
 
 const LEADERS_MS_MAX = 120_000

@@ -9,7 +9,7 @@ import { rolldown } from 'rolldown'
 import { licenses } from './licenses.mjs'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const sources = join(root, 'packages/console/src')
+const sources = join(root, 'packages/services/console/src')
 const read = (path) => readFileSync(join(sources, path), 'utf8')
 
 /** Bytes after gzip. The first load is all that the first screen needs. */

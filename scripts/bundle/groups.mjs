@@ -1,6 +1,6 @@
-/** Matches the compiled files whose paths begin like one of these: `server/config` is packages/server/dist/config. */
+/** Matches the compiled files whose paths begin like one of these: `server/config` is packages/apps/server/dist/config. */
 function compiled(...beginnings) {
-  return new RegExp(beginnings.map((beginning) => `packages/${beginning.replace('/', '/dist/')}`).join('|'))
+  return new RegExp(beginnings.map((beginning) => `packages/[^/]+/${beginning.replace('/', '/dist/')}`).join('|'))
 }
 
 const core = compiled(
@@ -8,7 +8,7 @@ const core = compiled(
   'tls/(?!jks|pkcs12)',
   'metadata/(?:acls|balance/copy-bytes)',
   'migrate/(?:marker|io/(?:start|markers|gregor-folder|scan-file))',
-  'broker/network/log-limiter',
+  'kafka-api/network/log-limiter',
   'server/config',
   'server/io/(?:avoid-node-abort|collect-garbage|node-ports)',
   'server/node/(?:collection-pacer|listen-problem|log-dir-settings|plan-descriptors)'
@@ -27,9 +27,12 @@ export const groups = [
   // What a process needs that starts brokers and is none.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The library for Parquet stays with the one command that needs it.
-  { name: 'operator', test: compiled('cli/(?!program/|index|commands/export/|.*\\?command-line)') },
+  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/|.*\\?command-line)') },
   // A node without gRPC, LevelDB and Prometheus. Clusters inside tests need no more, and load it in half the time.
-  { name: 'node', test: compiled('server/node/node.js', 'broker/io/kafka-listener', 'rpc/(?:generated|raft-codec)') },
+  {
+    name: 'node',
+    test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')
+  },
   // Shared by the command and by applications.
   { name: 'broker', test: compiled('server/(?:node/start-node|run-broker)') },
   // What an ES module imports is searched for exports first, which takes long in a large file: they stay in a small one.

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 
 const mark = '?command-line'
 
@@ -9,10 +8,10 @@ const mark = '?command-line'
  */
 export const ownCopies = {
   name: 'own-copies',
-  resolveId(id, importer) {
-    if (!importer?.includes('/packages/cli/dist/program/') || !/^\.\.\/format\/(?:span|units)\.js$/.test(id))
+  async resolveId(id, importer) {
+    if (!importer?.includes('/packages/apps/cli/dist/program/') || !/^@gregor\/admin\/format\/(?:span|units)$/.test(id))
       return null
-    return join(dirname(importer), id) + mark
+    return (await this.resolve(id, importer)).id + mark
   },
   load: (id) => (id.endsWith(mark) ? readFileSync(id.slice(0, -mark.length), 'utf8') : null)
 }

@@ -1,6 +1,6 @@
 import { rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
-import { brokerKeys, defaultConfigText, describeAllowed } from '../../packages/config/dist/index.js'
+import { brokerKeys, defaultConfigText, describeAllowed } from '../../packages/shared/config/dist/index.js'
 
 /** Merges declarations that the compiler wrote, one file for each entry. */
 export async function mergeTypes({ input, ...output }) {

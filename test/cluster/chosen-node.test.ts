@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { layOutCluster, startLocalCluster } from '../../packages/server/src/index.ts'
+import { layOutCluster, startLocalCluster } from '../../packages/apps/server/src/index.ts'
 import { freePorts } from '../support/ports.ts'
 
 let folder: string

@@ -4,7 +4,7 @@ import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-us
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { afterEach, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
-import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { CoordinatorClient, overSockets, type Producer } from '../support/coordinator-client.ts'
 import { http, urlOf } from '../support/http.ts'

@@ -18,7 +18,7 @@ afterEach(() => rm(folder, { recursive: true, force: true }))
 async function threadsWith(dirs: number): Promise<number> {
   const logDirs = Array.from({ length: dirs }, (_, index) => join(folder, `${dirs}-${index}`)).join(',')
   const properties = await writeProperties(folder, { ...(await loneNode(folder)), 'log.dirs': logDirs })
-  const command = join(repository, 'packages/server/bin/gregor.cjs')
+  const command = join(repository, 'packages/apps/server/bin/gregor.cjs')
   const broker = spawn(process.execPath, [command, 'server', properties], { stdio: ['ignore', 'pipe', 'inherit'] })
   const ended = once(broker, 'exit')
   try {

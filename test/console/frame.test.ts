@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Page } from 'playwright-core'
-import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
 import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Admin } from 'kafkajs'
 import type { Page } from 'playwright-core'
-import { authorizer } from '../../packages/broker/test/support/acls.ts'
+import { authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'

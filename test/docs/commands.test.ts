@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { repository } from '../support/sources.ts'
+import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
@@ -21,10 +21,13 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   'kafka-host': { why: 'needs the folders of Apache Kafka', by: 'test/interop/migrate.test.ts' },
   simulator: { why: 'takes minutes to an hour', by: '.ci/run' },
   consistency: { why: 'takes minutes to half an hour', by: 'test/consistency/consistency.test.ts' },
-  'raft-example': { why: 'talks to a person at three terminals', by: 'packages/raft-ts/test/replicated-map.test.ts' }
+  'raft-example': {
+    why: 'talks to a person at three terminals',
+    by: 'packages/shared/raft-ts/test/replicated-map.test.ts'
+  }
 }
 
-/** Blocks that are to be read. TypeScript is that of packages/raft-ts, whose tests run it. */
+/** Blocks that are to be read. TypeScript is that of packages/shared/raft-ts, whose tests run it. */
 const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java'])
 
 /** Pages whose blocks are run; others have none that is to be run. */
@@ -56,8 +59,8 @@ async function read(page: string): Promise<Block[]> {
 const pages = [
   'README.md',
   ...pagesBelow('docs', (path) => path.endsWith('.md')),
-  ...readdirSync(join(repository, 'packages'))
-    .map((name) => join('packages', name, 'README.md'))
+  ...packageDirectories
+    .map((directory) => join(directory, 'README.md'))
     .filter((path) => existsSync(join(repository, path)))
 ]
 

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The root of the repository. */
@@ -13,22 +13,27 @@ export interface SourceFile {
   readonly text: string
 }
 
-const generated = [/^packages\/protocol\/src\/messages\//, /^packages\/rpc\/src\/generated\//]
+const generated = [/^packages\/shared\/protocol\/src\/messages\//, /^packages\/broker\/rpc\/src\/generated\//]
 
-/** Every hand-written TypeScript file below packages/<package>/src. */
+/** The directory of every package, relative to the repository: `packages/GROUP/NAME`. */
+export const packageDirectories = readdirSync(join(repository, 'packages')).flatMap((group) =>
+  readdirSync(join(repository, 'packages', group)).map((name) => join('packages', group, name))
+)
+
+/** Every hand-written TypeScript file in the `src` directory of a package. */
 export function sourceFiles(): SourceFile[] {
-  return readdirSync(join(repository, 'packages')).flatMap((name) =>
-    readdirSync(join(repository, 'packages', name, 'src'), { recursive: true, withFileTypes: true })
+  return packageDirectories.flatMap((directory) =>
+    readdirSync(join(repository, directory, 'src'), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
       .map((entry) => relative(repository, join(entry.parentPath, entry.name)))
       .filter((path) => !generated.some((pattern) => pattern.test(path)))
-      .map((path) => ({ path, package: name, text: readFileSync(join(repository, path), 'utf8') }))
+      .map((path) => ({ path, package: basename(directory), text: readFileSync(join(repository, path), 'utf8') }))
   )
 }
 
 /** Every TypeScript file of tests, of packages and across them; paths from the root of the repository. */
 export function testFiles(): { readonly path: string; readonly text: string }[] {
-  const packages = readdirSync(join(repository, 'packages')).map((name) => join('packages', name, 'test'))
+  const packages = packageDirectories.map((directory) => join(directory, 'test'))
   return ['test', ...packages]
     .filter((folder) => existsSync(join(repository, folder)))
     .flatMap((folder) =>

@@ -11,5 +11,5 @@ test('addresses are written by addressText, which puts IPv6 into brackets', () =
       .filter((line) => unbracketed.test(line))
       .map((line) => `${path}: ${line.trim()}`)
   )
-  expect(found.filter((line) => !line.startsWith('packages/base/src/address.ts'))).toEqual([])
+  expect(found.filter((line) => !line.startsWith('packages/shared/base/src/address.ts'))).toEqual([])
 })

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { repository } from '../support/sources.ts'
+import { packageDirectories, repository } from '../support/sources.ts'
 
 const below = (folder: string) =>
   (readdirSync(join(repository, folder), { recursive: true }) as string[]).map((path) => join(folder, path))
-const readmes = readdirSync(join(repository, 'packages')).map((name) => join('packages', name, 'README.md'))
+const readmes = packageDirectories.map((directory) => join(directory, 'README.md'))
 const pages = [
   'README.md',
   'CHANGELOG.md',

@@ -1,7 +1,7 @@
 // The ports of tests: a mistake here fails some other test once in a while.
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
-import { portStep } from '../../packages/server/src/host/port-step.ts'
+import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
 import { freePortRange, freePorts, freePortsOfHost } from '../support/ports.ts'
 
 test('no port is given twice, and all lie in blocks that no other test file can take', async () => {

@@ -13,7 +13,10 @@ const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] 
 ]
 
 /** The composition root and what a person runs: they wire the adapters. */
-const outermost = [/^packages\/server\/src\/dev\/command\.ts$/, /^packages\/server\/src\/server-command\.ts$/]
+const outermost = [
+  /^packages\/apps\/server\/src\/dev\/command\.ts$/,
+  /^packages\/apps\/server\/src\/server-command\.ts$/
+]
 
 const inner = sourceFiles().filter(
   ({ path }) =>

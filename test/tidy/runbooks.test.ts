@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
-import { metricTables } from '../../packages/server/src/metric-tables.ts'
+import { metricTables } from '../../packages/apps/server/src/metric-tables.ts'
 import { repository } from '../support/sources.ts'
 
 const folder = join(repository, 'docs', 'runbooks')

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { brokerProperties } from '../../../packages/server/dist/dev/layout.js'
+import { brokerProperties } from '../../../packages/apps/server/dist/dev/layout.js'
 import { fastNode } from '../../fast-node.mjs'
 import { ceilingServer } from '../ceiling.mjs'
 import { startCluster } from '../cluster.mjs'

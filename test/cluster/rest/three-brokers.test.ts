@@ -1,6 +1,6 @@
 // Records over HTTP in a cluster with logins and ACLs, whose brokers die.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { rights } from '@gregor/broker'
+import { rights } from '@gregor/kafka-api'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
 import { ServerWithUsers, settingsFor } from '../../support/server-with-users.ts'
 import { until } from '../../support/until.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { FindCoordinatorApi } from '../../../../packages/protocol/dist/messages/find-coordinator.js'
+import { FindCoordinatorApi } from '../../../../packages/shared/protocol/dist/messages/find-coordinator.js'
 import { withConnection } from '../../connection.mjs'
 
 /** Coordinators that load or move, and a transaction that ends: every client asks again. */

@@ -1,4 +1,4 @@
-import { MetadataApi } from '../../../../packages/protocol/dist/messages/metadata.js'
+import { MetadataApi } from '../../../../packages/shared/protocol/dist/messages/metadata.js'
 import { openConnection } from '../../connection.mjs'
 import { growth } from '../growth.mjs'
 import { refused } from './refused.mjs'

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { ConsumerGroupHeartbeatApi } from '../../../../packages/protocol/dist/messages/consumer-group-heartbeat.js'
-import { OffsetCommitApi } from '../../../../packages/protocol/dist/messages/offset-commit.js'
+import { ConsumerGroupHeartbeatApi } from '../../../../packages/shared/protocol/dist/messages/consumer-group-heartbeat.js'
+import { OffsetCommitApi } from '../../../../packages/shared/protocol/dist/messages/offset-commit.js'
 import { openConnection } from '../../connection.mjs'
 import { createTopic } from '../../topics.mjs'
 import { growth } from '../growth.mjs'

@@ -1,0 +1,40 @@
+import { type FetchPosition, partitionText } from '@gregor/client'
+
+/**
+ * The progress of `gregor consume` in records. With a known start and end it counts offsets, so that records removed by
+ * compaction count as done; otherwise it counts printed records.
+ */
+export class ConsumeProgress {
+  readonly total: number | undefined
+  readonly #positions: Map<string, number> | undefined
+  #done = 0
+
+  constructor(options: {
+    readonly count?: number
+    readonly start?: readonly FetchPosition[]
+    readonly ends: readonly FetchPosition[] | undefined
+  }) {
+    const { count, start, ends } = options
+    this.total = count
+    if (count !== undefined || start === undefined || ends === undefined) return
+    const starts = new Map(start.map((position) => [partitionText(position), position.offset]))
+    this.total = ends.reduce((sum, end) => sum + Math.max(0, end.offset - starts.get(partitionText(end))!), 0)
+    this.#positions = starts
+  }
+
+  get done(): number {
+    return this.#done
+  }
+
+  /** `printed` more records were printed, and `position` is the next one of their partition. */
+  reached(position: FetchPosition, printed: number): void {
+    const name = partitionText(position)
+    const before = this.#positions?.get(name)
+    if (before === undefined) {
+      this.#done += printed
+      return
+    }
+    this.#positions!.set(name, position.offset)
+    this.#done += Math.max(0, position.offset - before)
+  }
+}

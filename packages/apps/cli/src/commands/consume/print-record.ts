@@ -1,0 +1,104 @@
+import { isUtf8 } from 'node:buffer'
+import { printable } from '@gregor/admin/format/table'
+import { time } from '@gregor/admin/format/units'
+import type { TopicPartition } from '@gregor/client'
+import type { KafkaRecord } from '@gregor/protocol'
+import type { PrintBuffer } from '../../format/print-buffer.ts'
+
+export interface PrintOptions {
+  readonly json?: boolean
+  readonly keys?: boolean
+  readonly headers?: boolean
+  readonly format?: string
+  /** The output is a terminal: control characters in records are escaped. */
+  readonly terminal: boolean
+}
+
+/** One part of a record's line. */
+type Part = (place: TopicPartition, record: KafkaRecord) => Buffer
+
+/** Appends the line of a record to `output`, byte for byte. */
+type PrintRecord = (place: TopicPartition, record: KafkaRecord, output: PrintBuffer) => void
+
+/** Formats records as lines; one instance serves many records. */
+export function recordPrinter(options: PrintOptions): PrintRecord {
+  const parts = partsOf(options)
+  return (place, record, output) => {
+    for (const part of parts) output.add(part(place, record))
+  }
+}
+
+function partsOf({ json, keys, headers, format, terminal }: PrintOptions): readonly Part[] {
+  if (json === true) return [(place, record) => Buffer.from(`${JSON.stringify(recordJson(place, record))}\n`)]
+  const show = terminal ? shownInTerminal : shown
+  const lineBreak = constant('\n')
+  if (format !== undefined) return [...templateParts(format, show), lineBreak]
+  const tab = constant('\t')
+  return [
+    ...(headers === true ? [headersPart(show), tab] : []),
+    ...(keys === true ? [(_: TopicPartition, { key }: KafkaRecord) => show(key), tab] : []),
+    (_, { value }) => show(value),
+    lineBreak
+  ]
+}
+
+function constant(text: string): Part {
+  const bytes = Buffer.from(text)
+  return () => bytes
+}
+
+/** For programs: text that is not valid UTF-8 becomes `{"base64": …}`. */
+export function recordJson({ topic, partition }: TopicPartition, record: KafkaRecord): object {
+  const { offset, timestamp, key, value, headers } = record
+  return {
+    topic,
+    partition,
+    offset,
+    timestamp,
+    key: jsonOf(key),
+    value: jsonOf(value),
+    headers: headersJson(headers)
+  }
+}
+
+export const headersJson = (headers: KafkaRecord['headers']): object[] =>
+  headers.map(({ key, value }) => ({ key, value: jsonOf(value) }))
+
+export function jsonOf(bytes: Buffer | null): string | { readonly base64: string } | null {
+  if (bytes === null) return null
+  return isUtf8(bytes) ? bytes.toString('utf8') : { base64: bytes.toString('base64') }
+}
+
+type Show = (bytes: Buffer | null) => Buffer
+const nothing = Buffer.from('null')
+const shown: Show = (bytes) => bytes ?? nothing
+const shownInTerminal: Show = (bytes) => (bytes === null ? nothing : Buffer.from(printable(bytes.toString('utf8'))))
+
+const headersPart =
+  (show: Show): Part =>
+  (_, { headers }) =>
+    Buffer.concat(
+      headers.flatMap(({ key, value }, index) => [
+        Buffer.from(index === 0 ? '' : ','),
+        show(Buffer.from(key)),
+        Buffer.from('='),
+        show(value)
+      ])
+    )
+
+function templateParts(template: string, show: Show): Part[] {
+  const fields: Readonly<Record<string, Part>> = {
+    '%p': ({ partition }) => Buffer.from(String(partition)),
+    '%o': (_, { offset }) => Buffer.from(String(offset)),
+    '%T': (_, { timestamp }) => Buffer.from(time(timestamp) ?? '-'),
+    '%k': (_, { key }) => show(key),
+    '%v': (_, { value }) => show(value),
+    '%h': headersPart(show),
+    '%t': ({ topic }) => Buffer.from(topic),
+    '%%': constant('%'),
+    '\\n': constant('\n'),
+    '\\t': constant('\t'),
+    '\\\\': constant('\\')
+  }
+  return template.split(/(%[poTkvht%]|\\[tn\\])/).map((text) => fields[text] ?? constant(text))
+}

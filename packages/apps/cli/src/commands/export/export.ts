@@ -1,0 +1,107 @@
+import { sizeText } from '@gregor/base'
+import type { Report, Session } from '@gregor/admin'
+import { endOffsets, startOffsets } from '@gregor/admin/consume'
+import { count } from '@gregor/admin/format/table'
+import { duration } from '@gregor/admin/format/units'
+import { CommandError, type FetchPosition, PartitionReader, partitionText, type TopicPartition } from '@gregor/client'
+import { wantedPartitions } from '../consume/consume.ts'
+import { ungrouped } from '../consume/source.ts'
+import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
+
+/** A leader whose bucket fails gives empty answers, and no errors. */
+const stalledMsMax = 60_000
+
+export interface ExportOptions {
+  readonly from?: string
+  readonly to?: string
+  readonly partition?: number
+  readonly uncommitted?: true
+}
+
+interface Range extends FetchPosition {
+  readonly endOffset: number
+  readonly readCommitted: boolean
+}
+
+/** `gregor export TOPIC --parquet`. It reads one partition after the other, so its memory does not grow with their number. */
+export async function exportTopic(
+  session: Session,
+  { topic, ...destination }: Destination & { readonly topic: string },
+  options: ExportOptions
+): Promise<Report> {
+  const { folder } = destination
+  const ranges = await rangesOf(session, topic, options)
+  const total = ranges.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0)
+  const files: ExportedFile[] = []
+  let done = 0
+  const onProgress = (offsets: number): void => session.progress((done += offsets), total)
+  try {
+    await prepareFolder(destination, ranges)
+    for (const range of ranges) files.push(...(await exportRange(session, range, { destination, onProgress })))
+  } catch (cause) {
+    const { code, syscall } = cause as NodeJS.ErrnoException
+    if (syscall === undefined) throw cause
+    throw new CommandError(`${folder} cannot be written (${code}); --out names another folder`, { cause })
+  }
+  const sum = (name: 'records' | 'bytes'): number => files.reduce((all, file) => all + file[name], 0)
+  const written = `${count(sum('records'), 'record')} of ${topic} to ${count(files.length, 'file')} (${sizeText(sum('bytes'))})`
+  return {
+    json: { topic, folder, records: sum('records'), bytes: sum('bytes'), files },
+    text: files.length === 0 ? `No records of ${topic} are in this range.` : `Wrote ${written} in ${folder}.`
+  }
+}
+
+/** Of the partitions that have records between `from` and `to`. */
+async function rangesOf(session: Session, topic: string, options: ExportOptions): Promise<Range[]> {
+  const { from = 'beginning', to = 'end' } = options
+  const places = wantedPartitions(await session.cluster.topic(topic), topic, options.partition)
+  const isolation = { readCommitted: options.uncommitted !== true }
+  const starts = await startOffsets(session, places, from, isolation)
+  const limits = await startOffsets(session, places, to, isolation)
+  const ends = await endOffsets(session.cluster, places, isolation)
+  return starts
+    .map((start, at) => ({ ...start, ...isolation, endOffset: Math.min(limits[at]!.offset, ends[at]!.offset) }))
+    .filter(({ offset, endOffset }) => offset < endOffset)
+}
+
+/** Readers take all files of a folder as one table, so a second export would give them records twice. */
+async function prepareFolder({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
+  if (places.length === 0) return
+  await fileSystem.makeFolder(folder)
+  const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))
+  if (earlier !== undefined)
+    throw new CommandError(`${folder} has ${earlier} of an earlier export; --out names another folder`)
+}
+
+async function exportRange(
+  session: Session,
+  range: Range,
+  { destination, onProgress }: { readonly destination: Destination; readonly onProgress: (offsets: number) => void }
+): Promise<ExportedFile[]> {
+  const { clock, stopping } = session
+  const { endOffset } = range
+  const name = partitionText(range)
+  const source = ungrouped(new PartitionReader(session, [range], range), { readsAhead: true })
+  const files = new PartitionFiles(range, destination)
+  let { offset } = range
+  let advancedMs = clock.monotonicMs()
+  try {
+    while (offset < endOffset) {
+      if (stopping.aborted) throw new CommandError(`stopped in ${name}: the export is not complete`)
+      const [fetched] = await source.next((position) => position.offset < endOffset)
+      if (fetched !== undefined && fetched.nextOffset > offset) {
+        await files.add(fetched.records, endOffset)
+        onProgress(Math.min(fetched.nextOffset, endOffset) - offset)
+        offset = fetched.nextOffset
+        advancedMs = clock.monotonicMs()
+      } else if (clock.monotonicMs() - advancedMs > stalledMsMax) {
+        const stalled = `${name} has given no records at offset ${offset} for ${duration(stalledMsMax)}`
+        throw new CommandError(`${stalled}, so the export is not complete; \`gregor why ${name}\` shows the reason`)
+      }
+    }
+    await files.finish()
+    return files.finished
+  } finally {
+    await files.discard()
+  }
+}

@@ -1,0 +1,130 @@
+import { join } from 'node:path'
+import type { FileHandle, FileSystem } from '@gregor/base'
+import { partitionText, type TopicPartition } from '@gregor/client'
+import type { KafkaRecord } from '@gregor/protocol'
+import { ParquetEncoder } from './parquet-encoder.ts'
+
+/** About what the objects of a record or of a header take in memory. */
+const overheadBytes = 200
+
+export interface Destination {
+  readonly fileSystem: FileSystem
+  readonly folder: string
+  /** One row group is in memory at a time. A file ends with the row group that makes it large enough. */
+  readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
+}
+
+const usualLimits = { rowGroupBytes: 16 << 20, fileBytes: 256 << 20 }
+
+export interface ExportedFile {
+  readonly name: string
+  readonly partition: number
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly records: number
+  readonly bytes: number
+}
+
+interface OpenFile {
+  readonly handle: FileHandle
+  readonly encoder: ParquetEncoder
+  file: ExportedFile
+}
+
+/** Whether a file has records of a partition. */
+export const isFileOf = (place: TopicPartition, name: string): boolean =>
+  name.replace(/-\d{20}\.parquet$/, '') === partitionText(place) && name.endsWith('.parquet')
+
+/** Writes the records of a partition to Parquet files. A file is hidden until it is whole. */
+export class PartitionFiles {
+  readonly finished: ExportedFile[] = []
+  readonly #place: TopicPartition
+  readonly #destination: Required<Destination>
+  #rows: KafkaRecord[] = []
+  #rowBytes = 0
+  #open: OpenFile | undefined
+
+  constructor(place: TopicPartition, destination: Destination) {
+    this.#place = place
+    this.#destination = { limits: usualLimits, ...destination }
+  }
+
+  /** Adds those before `endOffset`. */
+  async add(records: Iterable<KafkaRecord>, endOffset: number): Promise<void> {
+    const { rowGroupBytes, fileBytes } = this.#destination.limits
+    for (const record of records) {
+      if (record.offset >= endOffset) return
+      this.#rows.push(copyOf(record))
+      this.#rowBytes += weightOf(record)
+      if (this.#rowBytes < rowGroupBytes) continue
+      await this.#writeRows()
+      if (this.#open!.file.bytes >= fileBytes) await this.finish()
+    }
+  }
+
+  /** Completes the file with all that was added. */
+  async finish(): Promise<void> {
+    if (this.#rows.length > 0) await this.#writeRows()
+    const open = this.#open
+    if (open === undefined) return
+    const { fileSystem, folder } = this.#destination
+    await append(open, open.encoder.footer())
+    await open.handle.sync()
+    await open.handle.close()
+    await fileSystem.rename(this.#hiddenPath(open.file.name), join(folder, open.file.name))
+    this.#open = undefined
+    this.finished.push(open.file)
+  }
+
+  /** Removes a file that is not whole. */
+  async discard(): Promise<void> {
+    if (this.#open === undefined) return
+    await this.#open.handle.close().catch(() => {})
+    await this.#destination.fileSystem.remove(this.#hiddenPath(this.#open.file.name))
+  }
+
+  async #writeRows(): Promise<void> {
+    const rows = this.#rows
+    this.#rows = []
+    this.#rowBytes = 0
+    const open = (this.#open ??= await this.#begin(rows[0]!.offset))
+    await append(open, open.encoder.rowGroup(this.#place.partition, rows))
+    open.file = { ...open.file, lastOffset: rows.at(-1)!.offset, records: open.file.records + rows.length }
+  }
+
+  async #begin(firstOffset: number): Promise<OpenFile> {
+    const { fileSystem } = this.#destination
+    const name = `${partitionText(this.#place)}-${String(firstOffset).padStart(20, '0')}.parquet`
+    // An export that was killed may have left one.
+    await fileSystem.remove(this.#hiddenPath(name))
+    return {
+      handle: await fileSystem.open(this.#hiddenPath(name), 'create'),
+      encoder: new ParquetEncoder(),
+      file: { name, partition: this.#place.partition, firstOffset, lastOffset: firstOffset, records: 0, bytes: 0 }
+    }
+  }
+
+  /** Spark, Hive and Arrow skip names that begin with a dot. */
+  #hiddenPath(name: string): string {
+    return join(this.#destination.folder, `.${name}.part`)
+  }
+}
+
+async function append(open: OpenFile, bytes: Uint8Array): Promise<void> {
+  await open.handle.write([bytes], open.file.bytes)
+  open.file = { ...open.file, bytes: open.file.bytes + bytes.length }
+}
+
+/** The parts of a record are views. One that is left among aborted records would keep a whole fetch in memory. */
+function copyOf({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
+  const own = headers.map((header) => ({ key: header.key, value: copy(header.value) }))
+  return { offset, timestamp, key: copy(key), value: copy(value), headers: own }
+}
+
+function weightOf({ key, value, headers }: KafkaRecord): number {
+  return [{ key, value }, ...headers].reduce(
+    (bytes, part) => bytes + overheadBytes + (part.key?.length ?? 0) + (part.value?.length ?? 0),
+    0
+  )
+}

@@ -1,0 +1,31 @@
+import type { Report } from '@gregor/admin'
+import { count, table } from '@gregor/admin/format/table'
+import { time } from '@gregor/admin/format/units'
+import { CommandError } from '@gregor/client'
+import { decodeProducerSnapshot } from '@gregor/log'
+import { type DumpedFile, readAll } from './dumped-file.ts'
+
+/** `.snapshot`: the state of the producers at that offset. */
+export async function dumpSnapshot(file: DumpedFile): Promise<Report> {
+  const producers = decodeProducerSnapshot(await readAll(file))
+  if (producers === undefined)
+    throw new CommandError(
+      `${file.path} is not a valid producer snapshot: it is incomplete, damaged, or of another version`
+    )
+  const rows = producers.map(({ producerId, producerEpoch, batches, lastTimestampMs, transactionStartOffset }) => {
+    const last = batches.at(-1)
+    return [
+      producerId,
+      producerEpoch,
+      last?.lastSequence,
+      last?.lastOffset,
+      time(lastTimestampMs),
+      transactionStartOffset
+    ]
+  })
+  const heads = ['producer', 'epoch', 'last sequence', 'last offset', 'last written', 'transaction from']
+  return {
+    json: { file: file.path, kind: 'producer snapshot', sizeBytes: file.sizeBytes, producers },
+    text: `${rows.length === 0 ? '' : `${table(heads, rows)}\n`}${count(producers.length, 'producer')}; the CRC is correct`
+  }
+}

@@ -1,0 +1,116 @@
+import { CommandError } from '@gregor/client'
+import { parseProperties } from '@gregor/config'
+
+/** How MirrorMaker reaches a cluster. */
+interface MirrorEnd {
+  readonly bootstrap: string
+  /** Settings of Kafka clients, as in `--command-config`. */
+  readonly client: string
+}
+
+export interface MirrorSettings {
+  readonly kafka: MirrorEnd
+  readonly gregor: MirrorEnd
+  /** For all topics that MirrorMaker creates. */
+  readonly replicas: number
+  /** The largest `max.message.bytes` of Kafka's topics. */
+  readonly batchBytesMax: number
+  /** Topic configs that must not be copied. */
+  readonly excludedConfigs: readonly string[]
+}
+
+/** Where MirrorMaker notes in Gregor how far it has read. The name comes from the alias `kafka` in the file. */
+export const positionsTopic = 'mm2-offsets.kafka.internal'
+
+const flow = 'kafka->gregor.'
+const internalTopics = String.raw`__.*,\..*,mm2.*\.internal,.*\.checkpoints\.internal`
+const internalGroups = 'console-consumer-.*,connect-.*,__.*'
+
+/** The text of `mm2.properties` (KIP-382). */
+export function mirrorFile({ kafka, gregor, replicas, batchBytesMax, excludedConfigs }: MirrorSettings): string {
+  const ownTopics = [
+    'checkpoints.topic',
+    'heartbeats.topic',
+    'offset-syncs.topic',
+    'offset.storage',
+    'status.storage',
+    'config.storage'
+  ]
+  return `# MirrorMaker 2, from Kafka to Gregor. You may edit this file, but keep the names "kafka" and "gregor".
+clusters=kafka,gregor
+${endLines('kafka', kafka)}
+${endLines('gregor', gregor)}
+
+# What is copied, as regular expressions. Topics keep their names.
+${flow}enabled=true
+${flow}topics=.*
+${line(`${flow}topics.exclude`, internalTopics)}
+${flow}groups=.*
+${flow}groups.exclude=${internalGroups}
+replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
+refresh.topics.interval.seconds=30
+refresh.groups.interval.seconds=30
+
+# MirrorMaker keeps its own topics in Gregor, and writes nothing to Kafka.
+emit.heartbeats.enabled=false
+offset-syncs.topic.location=target
+
+# Records of aborted transactions stay behind.
+kafka.consumer.isolation.level=read_committed
+gregor.producer.compression.type=lz4
+gregor.producer.max.request.size=${batchBytesMax}
+gregor.offset.flush.interval.ms=5000
+
+# A group that has read everything goes on at the very next record.
+sync.group.offsets.enabled=true
+sync.group.offsets.interval.seconds=5
+emit.checkpoints.interval.seconds=5
+offset.lag.max=0
+
+sync.topic.configs.enabled=true
+sync.topic.configs.interval.seconds=30
+config.properties.exclude=${excludedConfigs.join(',')}
+# MirrorMaker would copy only some ACLs, and none that allows writing.
+sync.topic.acls.enabled=false
+
+# Replicas in Gregor: of the copies, and of MirrorMaker's own topics.
+replication.factor=${replicas}
+${ownTopics.map((topic) => `${topic}.replication.factor=${replicas}`).join('\n')}
+offset.storage.partitions=1
+status.storage.partitions=1
+`
+}
+
+function endLines(alias: string, { bootstrap, client }: MirrorEnd): string {
+  const security = parseProperties(client).filter(({ key }) => /^(?:security|ssl|sasl)\./.test(key))
+  return [{ key: 'bootstrap.servers', value: bootstrap }, ...security]
+    .map(({ key, value }) => line(`${alias}.${key}`, value))
+    .join('\n')
+}
+
+/** Java reads the file as Latin-1. */
+const line = (key: string, value: string): string =>
+  `${key}=${value
+    .replaceAll('\\', '\\\\')
+    .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)}`
+
+/** Whether a file, which the user may have narrowed, has MirrorMaker copy a topic or a group. */
+export function selection(file: string, kind: 'topics' | 'groups'): (name: string) => boolean {
+  const settings = new Map(parseProperties(file).map(({ key, value }) => [key, value]))
+  const pattern = (key: string, otherwise: string): RegExp => {
+    const list = settings.get(flow + key) ?? settings.get(key) ?? otherwise
+    try {
+      return new RegExp(`^(?:${list.trim().replaceAll(/\s*,\s*/g, '|')})$`)
+    } catch (cause) {
+      throw new CommandError(`${key}=${list} of MirrorMaker's file cannot be read; use plain regular expressions`, {
+        cause
+      })
+    }
+  }
+  const included = pattern(kind, '.*')
+  const excluded = pattern(`${kind}.exclude`, kind === 'topics' ? internalTopics : internalGroups)
+  return (name) => included.test(name) && !excluded.test(name)
+}
+
+/** Even the identity policy renames what looks like MirrorMaker's own heartbeats. */
+export const copyName = (topic: string): string => (topic.endsWith('heartbeats') ? `kafka.${topic}` : topic)

@@ -1,0 +1,110 @@
+import { addressText } from '@gregor/base'
+import type { Report } from '@gregor/admin'
+import { configsOf, resourceText } from '@gregor/admin/configs'
+import { count } from '@gregor/admin/format/table'
+import { allGroups, type ListedGroup } from '@gregor/admin/groups'
+import { checked, type Cluster, CommandError, usageError } from '@gregor/client'
+import { excludedConfigs, hasOffsets, type KafkaTopic, leftBehind, some } from './left-behind.ts'
+import { copyName, type MirrorSettings, mirrorFile, positionsTopic, selection } from './mirror-file.ts'
+import { isCaughtUp, progressText } from './progress-text.ts'
+import { mirrorProgress, type Sides } from './progress.ts'
+
+export interface MirrorOptions extends Pick<MirrorSettings, 'kafka' | 'gregor'> {
+  readonly path: string
+  /** The text of that file, if it exists. */
+  readonly existing: string | undefined
+  /** Creates it. Undefined = a dry run. */
+  readonly create: ((text: string) => Promise<void>) | undefined
+}
+
+const replicasMax = 3
+/** The default of `max.request.size` in Java's producer. */
+const requestBytesMin = 1 << 20
+
+/** `gregor migrate --live`: prepares MirrorMaker 2, and says how far it is once it has run. It only reads both clusters. */
+export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
+  const { kafka, gregor } = sides
+  const { path, existing, create } = options
+  await refuseOneCluster(sides)
+  const topics = await topicsOf(kafka, selection(existing ?? '', 'topics'))
+  const isChosen = selection(existing ?? '', 'groups')
+  const groups = (await groupsOf(kafka)).filter(({ id }) => isChosen(id))
+  const copies = await partitionCounts(gregor, () => true)
+  if (existing === undefined) await create?.(mirrorFile({ ...options, ...(await fitted(gregor, topics)) }))
+
+  const file = existing === undefined ? (create === undefined ? 'dry-run' : 'written') : 'kept'
+  const notes = leftBehind(topics, groups)
+  const head = [
+    `Kafka at ${options.kafka.bootstrap} has ${count(topics.length, 'topic')} and ${count(groups.length, 'group')} to copy to Gregor at ${options.gregor.bootstrap}.`,
+    { written: `Wrote ${path}.`, kept: `${path} exists, and stays as it is.`, 'dry-run': `Would write ${path}.` }[file]
+  ].join('\n')
+  const left = `MirrorMaker does not bring along:\n${notes.map((note) => `- ${note}`).join('\n')}`
+  const json = { path, file, leftBehind: notes }
+  if (!copies.has(positionsTopic)) {
+    const taken = topics.map(({ name }) => copyName(name)).filter((name) => copies.has(name))
+    const warning =
+      taken.length > 0 ? [`Gregor has these topics already, and the copies are appended: ${some(taken)}.`] : []
+    const text = [head, ...warning, left, steps(path)].join('\n\n')
+    return { json: { ...json, started: false, caughtUp: false, existingTopics: taken }, text }
+  }
+  const gregorGroups = await groupsOf(gregor)
+  const progress = await mirrorProgress(sides, { topics, groups: groups.filter(hasOffsets), copies, gregorGroups })
+  return {
+    json: { ...json, started: true, caughtUp: isCaughtUp(progress), ...progress },
+    text: [head, left, progressText(progress)].join('\n\n')
+  }
+}
+
+const steps = (path: string): string => `Next:
+1. Start MirrorMaker, which comes with Kafka: connect-mirror-maker.sh ${path}
+2. Run this command again to see how far it is. Wait until few records are behind.
+3. Move each group: stop it in Kafka, wait 15 seconds, and start it in Gregor with auto.offset.reset=earliest.
+4. Stop the producers, wait until the mirror has caught up, and start them in Gregor.
+5. Stop MirrorMaker.`
+
+/** A mirror onto itself would copy each record without end. On Kafka's host, the default of --bootstrap leads there. */
+async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
+  const sources = new Set(Array.from((await kafka.brokers()).values(), addressText))
+  const shared = Array.from((await gregor.brokers()).values(), addressText).find((address) => sources.has(address))
+  if (shared !== undefined)
+    throw usageError(`--from and --bootstrap both lead to the broker at ${shared}; name Gregor with --bootstrap`)
+}
+
+async function fitted(
+  gregor: Cluster,
+  topics: readonly KafkaTopic[]
+): Promise<Omit<MirrorSettings, 'kafka' | 'gregor'>> {
+  const limits = topics.flatMap(({ configs }) => configs.filter(({ name }) => name === 'max.message.bytes'))
+  return {
+    replicas: Math.min(replicasMax, (await gregor.brokers()).size),
+    batchBytesMax: limits.reduce((most, { value }) => Math.max(most, Number(value)), requestBytesMin),
+    excludedConfigs: excludedConfigs(topics)
+  }
+}
+
+async function partitionCounts(cluster: Cluster, isWanted: (name: string) => boolean): Promise<Map<string, number>> {
+  const counts = new Map<string, number>()
+  for (const { name, errorCode, isInternal, partitions } of (await cluster.metadata(null)).topics) {
+    if (name === null || isInternal || !isWanted(name)) continue
+    checked(errorCode, `topic ${name}`)
+    counts.set(name, partitions.length)
+  }
+  return counts
+}
+
+async function topicsOf(kafka: Cluster, isChosen: (name: string) => boolean): Promise<KafkaTopic[]> {
+  const counts = await partitionCounts(kafka, isChosen)
+  const resources = [...counts.keys()].toSorted().map((name) => ({ kind: 'topic', name }) as const)
+  const configs = await configsOf(kafka, resources)
+  return resources.map((resource) => ({
+    name: resource.name,
+    partitions: counts.get(resource.name)!,
+    configs: configs.get(resourceText(resource)) ?? []
+  }))
+}
+
+async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
+  const { groups, missing } = await allGroups(cluster)
+  if (missing.length > 0) throw new CommandError(`groups are missing: ${missing.join('; ')}`)
+  return groups
+}

@@ -1,0 +1,88 @@
+import {
+  checked,
+  type Cluster,
+  CommandError,
+  type FetchPosition,
+  fetchRecords,
+  leadersOf,
+  listOffsets,
+  logPlace,
+  partitionText,
+  type TopicPartition
+} from '@gregor/client'
+import type { KafkaRecord } from '@gregor/protocol'
+import { positionsTopic } from './mirror-file.ts'
+
+/** An offset of each partition by `partitionText`. Throws if one is unknown: a verdict needs them all. */
+export async function offsetsAt(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  place: keyof typeof logPlace
+): Promise<ReadonlyMap<string, number>> {
+  const answers = await listOffsets(cluster, partitions, logPlace[place])
+  return new Map(
+    partitions.map(partitionText).map((name) => {
+      const answer = answers.get(name)
+      if (answer === undefined) throw noLeader(name)
+      checked(answer.errorCode, `the offsets of ${name}`)
+      return [name, answer.offset]
+    })
+  )
+}
+
+const noLeader = (name: string): CommandError => new CommandError(`${name} has no leader; try again in a moment`)
+
+/** Committed records from a position until `end`, as they are fetched. Returns how far it came: an open transaction stops it. */
+async function* committedRecords(
+  cluster: Cluster,
+  from: FetchPosition,
+  { end, bytesMax }: { readonly end: number; readonly bytesMax: number }
+): AsyncGenerator<KafkaRecord, number> {
+  const name = partitionText(from)
+  const leader = (await leadersOf(cluster, [from])).get(name)
+  if (leader === undefined) throw noLeader(name)
+  const connection = await cluster.broker(leader)
+  let { offset } = from
+  while (offset < end) {
+    const [fetched] = await fetchRecords(connection, [{ ...from, offset }], {
+      waitMs: 0,
+      bytesMax,
+      readCommitted: true
+    })
+    if (fetched === undefined) break
+    checked(fetched.errorCode, `the records of ${name}`)
+    yield* fetched.records
+    if (fetched.nextOffset === offset) break
+    offset = fetched.nextOffset
+  }
+  return offset
+}
+
+/** Whether only markers and aborted records lie before `end`. MirrorMaker's position never passes those. */
+export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: number): Promise<boolean> {
+  const first = await committedRecords(cluster, from, { end, bytesMax: 64 << 10 }).next()
+  return first.done === true && first.value >= end
+}
+
+/** For each partition of Kafka, by `partitionText`, the offset after the last record that Gregor has acknowledged. */
+export async function mirrorPositions(gregor: Cluster, partitionCount: number): Promise<ReadonlyMap<string, number>> {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: positionsTopic, partition }))
+  const starts = await offsetsAt(gregor, partitions, 'earliest')
+  const ends = await offsetsAt(gregor, partitions, 'latest')
+  const positions = new Map<string, number>()
+  for (const partition of partitions) {
+    const name = partitionText(partition)
+    const from = { ...partition, offset: starts.get(name)! }
+    for await (const record of committedRecords(gregor, from, { end: ends.get(name)!, bytesMax: 4 << 20 }))
+      notePosition(positions, record)
+  }
+  return positions
+}
+
+/** Kafka Connect stores `[connector, {topic, partition}]` with `{offset}`, and a tombstone for an offset that was reset. */
+function notePosition(positions: Map<string, number>, { key, value }: KafkaRecord): void {
+  const [connector, place] = JSON.parse(String(key)) as [string, TopicPartition]
+  if (connector !== 'MirrorSourceConnector') return
+  if (value === null) positions.delete(partitionText(place))
+  else positions.set(partitionText(place), (JSON.parse(String(value)) as { offset: number }).offset + 1)
+}

@@ -1,0 +1,43 @@
+import { count, table } from '@gregor/admin/format/table'
+import type { GroupProgress, Progress, TopicProgress } from './progress.ts'
+
+const isCopied = ({ missingPartitions, behind }: TopicProgress): boolean => missingPartitions === 0 && behind === 0
+
+/** Whether Gregor has all that Kafka has at this moment, and no group still reads in Kafka. */
+export const isCaughtUp = ({ topics, groups }: Progress): boolean =>
+  topics.every(isCopied) && groups.every((group) => group.missingOffsets === 0 && !group.runsInKafka)
+
+export function progressText(progress: Progress): string {
+  const { topics, groups } = progress
+  const open = topics.filter((topic) => !isCopied(topic))
+  const topicRows = open.map(({ name, partitions, missingPartitions, behind }) => [
+    name,
+    partitions,
+    missingPartitions,
+    behind
+  ])
+  const groupRows = groups.map((group) => [group.id, group.lagInKafka, group.lagInGregor, nextStep(group)])
+  return [
+    `Gregor has all committed records of ${topics.length - open.length} of ${count(topics.length, 'topic')}.`,
+    ...(open.length > 0 ? [table(['topic', 'partitions', 'missing', 'records behind, at most'], topicRows)] : []),
+    ...(groups.length > 0 ? [table(['group', 'lag in kafka', 'lag in gregor', 'next'], groupRows)] : []),
+    verdict(progress)
+  ].join('\n\n')
+}
+
+function nextStep({ runsInKafka, runsInGregor, missingOffsets, lagInKafka, lagInGregor }: GroupProgress): string {
+  if (runsInGregor) return runsInKafka ? 'runs in both clusters: stop it in one' : 'has moved'
+  if (missingOffsets > 0)
+    return `no offset in Gregor for ${count(missingOffsets, 'partition')}: wait, or let it catch up in Kafka`
+  if (runsInKafka) return 'stop it in Kafka'
+  const again = lagInGregor - lagInKafka
+  return `start it in Gregor${again > 0 ? `; it reads about ${count(again, 'record')} again` : ''}`
+}
+
+function verdict(progress: Progress): string {
+  if (isCaughtUp(progress))
+    return 'The mirror has caught up. If the producers have stopped, it is safe to start them in Gregor.'
+  return progress.topics.every(isCopied)
+    ? 'Move the groups before the producers.'
+    : "Producers cannot start in Gregor yet. If the numbers do not fall, look at MirrorMaker's log, and for open transactions."
+}

@@ -1,0 +1,114 @@
+import type { Session } from '@gregor/admin'
+import { type CommittedOffset, committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/admin/groups'
+import { type Cluster, partitionText, type TopicPartition } from '@gregor/client'
+import type { KafkaTopic } from './left-behind.ts'
+import { copyName, positionsTopic } from './mirror-file.ts'
+import { isNothingLeft, mirrorPositions, offsetsAt } from './positions.ts'
+
+export interface TopicProgress {
+  readonly name: string
+  readonly partitions: number
+  readonly missingPartitions: number
+  /** Offsets of Kafka that are not known to be copied. Markers, aborted records and gaps of compaction count too. */
+  readonly behind: number
+}
+
+export interface GroupProgress {
+  readonly id: string
+  readonly runsInKafka: boolean
+  readonly runsInGregor: boolean
+  /** Partitions of which the group has read some in Kafka, and has no offset in Gregor. */
+  readonly missingOffsets: number
+  readonly lagInKafka: number
+  readonly lagInGregor: number
+}
+
+export interface Progress {
+  readonly topics: readonly TopicProgress[]
+  readonly groups: readonly GroupProgress[]
+}
+
+export interface Sides extends Pick<Session, 'pause'> {
+  readonly kafka: Cluster
+  readonly gregor: Cluster
+}
+
+/** Offsets by `partitionText`. */
+type Offsets = ReadonlyMap<string, number>
+
+/** What the two clusters have. */
+export interface Inventory {
+  readonly topics: readonly KafkaTopic[]
+  readonly groups: readonly ListedGroup[]
+  /** The number of partitions of each topic in Gregor. */
+  readonly copies: ReadonlyMap<string, number>
+  readonly gregorGroups: readonly ListedGroup[]
+}
+
+const partitionsOf = (topic: string, length: number): TopicPartition[] =>
+  Array.from({ length }, (_, partition) => ({ topic, partition }))
+
+/** How far the mirror is. Offsets differ between the clusters, so it goes by MirrorMaker's own positions in Kafka. */
+export async function mirrorProgress(sides: Sides, inventory: Inventory): Promise<Progress> {
+  const { kafka, gregor } = sides
+  const { copies } = inventory
+  const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
+  // Before the ends, so that a record which arrives in between counts as not copied.
+  const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
+  const starts = await offsetsAt(kafka, originals, 'earliest')
+  const ends = await offsetsAt(kafka, originals, 'latest')
+  const topics: TopicProgress[] = []
+  for (const { name, partitions } of inventory.topics) {
+    let behind = 0
+    for (const partition of partitionsOf(name, partitions)) {
+      const key = partitionText(partition)
+      const [start, end, position] = [starts.get(key)!, ends.get(key)!, positions.get(key) ?? 0]
+      // A position past the end is from a deleted topic of the same name.
+      const offset = position > end ? start : Math.max(start, position)
+      if (offset < end && !(await isNothingLeft(kafka, { ...partition, offset }, end))) behind += end - offset
+    }
+    const missingPartitions = Math.max(0, partitions - (copies.get(copyName(name)) ?? 0))
+    topics.push({ name, partitions, missingPartitions, behind })
+  }
+  return { topics, groups: await groupsProgress(sides, inventory, { starts, ends }) }
+}
+
+async function groupsProgress(
+  { kafka, gregor, pause }: Sides,
+  { topics, groups, copies, gregorGroups }: Inventory,
+  { starts, ends }: { readonly starts: Offsets; readonly ends: Offsets }
+): Promise<GroupProgress[]> {
+  const copied = topics.flatMap(({ name }) => partitionsOf(copyName(name), copies.get(copyName(name)) ?? 0))
+  const copyEnds = await offsetsAt(gregor, copied, 'latest')
+  const hasRecords = (key: string): boolean => ends.get(key) !== starts.get(key)
+  const found: GroupProgress[] = []
+  for (const { id, state } of groups) {
+    const all = await committedOffsets(await kafka.coordinator(id, pause), id)
+    const inKafka = all.filter((offset) => hasRecords(partitionText(offset)))
+    if (inKafka.length === 0) continue
+    const twin = gregorGroups.find((group) => group.id === id)
+    const inGregor = twin === undefined ? [] : await committedOffsets(await gregor.coordinator(id, pause), id)
+    const translated = offsetsByPartition(inGregor)
+    const missing = inKafka.filter(
+      (at) => at.offset > starts.get(partitionText(at))! && !translated.has(partitionText(copyOf(at)))
+    )
+    // Without an offset, the group begins at the first record.
+    const resumed = inKafka.map(copyOf).map((at) => ({ ...at, offset: translated.get(partitionText(at)) ?? 0 }))
+    found.push({
+      id,
+      runsInKafka: hasMembers(state),
+      runsInGregor: twin !== undefined && hasMembers(twin.state),
+      missingOffsets: missing.length,
+      lagInKafka: lagBefore(ends, inKafka),
+      lagInGregor: lagBefore(copyEnds, resumed)
+    })
+  }
+  return found
+}
+
+const copyOf = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic: copyName(topic), partition })
+
+const hasMembers = (state: string): boolean => state !== 'Empty' && state !== 'Dead'
+
+const lagBefore = (ends: Offsets, offsets: readonly CommittedOffset[]): number =>
+  offsets.reduce((sum, at) => sum + Math.max(0, (ends.get(partitionText(at)) ?? 0) - at.offset), 0)

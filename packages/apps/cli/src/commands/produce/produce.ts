@@ -1,0 +1,179 @@
+import type { Report, Session } from '@gregor/admin'
+import { configsOf, resourceText } from '@gregor/admin/configs'
+import { count } from '@gregor/admin/format/table'
+import {
+  CommandError,
+  holdBack,
+  ifAllowed,
+  LongLineError,
+  partitionOfKey,
+  PartitionQueues,
+  PartitionWriter
+} from '@gregor/client'
+import { CompressionCodec } from '@gregor/protocol'
+import { type LineForm, LineParser } from './record-lines.ts'
+
+export interface ProduceOptions extends LineForm {
+  readonly partition?: number
+  readonly acks: 'all' | '1' | '0'
+  readonly compression: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
+}
+
+const codecs = {
+  none: CompressionCodec.NONE,
+  gzip: CompressionCodec.GZIP,
+  snappy: CompressionCodec.SNAPPY,
+  lz4: CompressionCodec.LZ4,
+  zstd: CompressionCodec.ZSTD
+} as const
+const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
+
+/** A file of up to this size is checked completely before its first record is written. */
+const holdLimits = { bytesMax: 32 << 20, quietMs: 100 }
+/** The absolute limit for a line. */
+const readBytesMax = 512 << 20
+/** Below the default of max.message.bytes. */
+const batchBytesMax = 1_000_000
+/** A log recognises so many of a producer's last batches when they are sent again. */
+const inFlightMax = 5
+
+interface Written {
+  readonly partition: number
+  records: number
+  /** Null with acks=0. */
+  readonly firstOffset: number | null
+  lastOffset: number | null
+}
+
+/** `gregor produce TOPIC`. Records with the same key keep their order. */
+export async function produce(session: Session, topic: string, options: ProduceOptions): Promise<Report> {
+  const partitions = (await session.cluster.topic(topic)).partitions.length
+  checkPartition(topic, options.partition, partitions)
+  const writer = new PartitionWriter(session, topic, {
+    acks: acksNumbers[options.acks],
+    compression: codecs[options.compression]
+  })
+  /** Filled as batches are acknowledged. */
+  const written = new Map<number, Written>()
+  const messageBytesMax = await messageBytesMaxOf(session, topic)
+  const queues = new PartitionQueues({
+    write: async (partition, batch) => note(written, partition, batch.count, await writer.write(partition, batch)),
+    batchBytesMax: Math.min(batchBytesMax, messageBytesMax),
+    inFlightMax: options.acks === 'all' ? inFlightMax : 1
+  })
+  try {
+    // Reports a failure at once, not at the next line.
+    await Promise.race([writeLines(session, { topic, partitions, messageBytesMax, queues, options }), queues.failed])
+    return report(
+      topic,
+      recordsIn(written),
+      [...written.values()].toSorted((a, b) => a.partition - b.partition)
+    )
+  } catch (caught) {
+    const error = caught instanceof LongLineError ? explained(caught, topic, options) : caught
+    const before = recordsIn(written)
+    if (!(error instanceof CommandError) || before === 0) throw error
+    throw new CommandError(`${error.message} (${count(before, 'record')} were written before)`, { cause: error })
+  }
+}
+
+interface Writing {
+  readonly topic: string
+  readonly partitions: number
+  /** max.message.bytes */
+  readonly messageBytesMax: number
+  readonly queues: PartitionQueues
+  readonly options: ProduceOptions
+}
+
+/** Lines that arrived together; their records are in the queues. */
+interface Block {
+  readonly records: number
+  readonly bytes: number
+}
+
+async function writeLines(session: Session, writing: Writing): Promise<void> {
+  const { queues } = writing
+  const checked = holdBack(queued(session, writing), ({ bytes }) => bytes, { ...holdLimits, pause: session.pause })
+  let records = 0
+  for await (const block of checked) {
+    // Nothing has been written yet.
+    if (session.stopping.aborted && records === 0) return
+    records += block.records
+    await queues.room()
+    session.progress(records)
+    if (session.stopping.aborted) break
+  }
+  await queues.end()
+}
+
+function explained(error: LongLineError, topic: string, { lines, compression }: ProduceOptions): CommandError {
+  if (lines === 'json' || compression !== 'none') return error
+  return new CommandError(
+    `${error.message}, the max.message.bytes of topic ${topic}; compress it with -z zstd, or raise the limit with \`gregor configs set topic ${topic} max.message.bytes=…\``,
+    { cause: error }
+  )
+}
+
+/** Queues the records of the input; the queues write them later. */
+async function* queued(session: Session, writing: Writing): AsyncGenerator<Block> {
+  const { topic, partitions, queues, options } = writing
+  const parser = new LineParser(options)
+  // Records without a key go to one partition for a while, and then to the next.
+  let turn = session.clock.wallMs() % partitions
+  for await (const lines of session.lines(lineBytesMax(writing))) {
+    const records = parser.recordsOf(lines, session.clock.wallMs())
+    if (options.lines === 'json') for (const { partition } of records) checkPartition(topic, partition, partitions)
+    let bytes = 0
+    for (const record of records) {
+      const byKey = record.key === null ? turn : partitionOfKey(record.key, partitions)
+      bytes += queues.add(record.partition ?? options.partition ?? byKey, record)
+    }
+    if (records.length > 0) yield { records: records.length, bytes }
+    turn = (turn + 1) % partitions
+  }
+}
+
+/**
+ * The longest possible line for a record of the topic: a file without line breaks is refused after its first megabyte. The size
+ * of a JSON line or of a compressed record is known only when it is complete.
+ */
+function lineBytesMax({ messageBytesMax, options }: Writing): number {
+  return options.lines === 'json' || options.compression !== 'none' ? readBytesMax : messageBytesMax
+}
+
+async function messageBytesMaxOf({ cluster }: Session, topic: string): Promise<number> {
+  const resource = { kind: 'topic', name: topic } as const
+  const configs = await ifAllowed(configsOf(cluster, [resource], ['max.message.bytes']))
+  return Number(configs?.get(resourceText(resource))?.[0]?.value ?? readBytesMax)
+}
+
+function checkPartition(topic: string, partition: number | undefined, partitions: number): void {
+  if (partition === undefined || partition < partitions) return
+  throw new CommandError(`topic ${topic} has no partition ${partition}; it has ${partitions}, from 0`)
+}
+
+const recordsIn = (written: ReadonlyMap<number, Written>): number =>
+  [...written.values()].reduce((sum, { records }) => sum + records, 0)
+
+function note(written: Map<number, Written>, partition: number, records: number, baseOffset: number | undefined): void {
+  const last = baseOffset === undefined ? null : baseOffset + records - 1
+  const known = written.get(partition)
+  if (known === undefined) {
+    written.set(partition, { partition, records, firstOffset: baseOffset ?? null, lastOffset: last })
+    return
+  }
+  known.records += records
+  known.lastOffset = last
+}
+
+function report(topic: string, records: number, partitions: readonly Written[]): Report {
+  const where = partitions.map(({ partition, firstOffset, lastOffset }) =>
+    firstOffset === null ? `${partition} (not acknowledged)` : `${partition} (offsets ${firstOffset} to ${lastOffset})`
+  )
+  const text =
+    records === 0
+      ? `the input was empty: nothing was written to ${topic}`
+      : `${count(records, 'record')} written to ${topic}, ${partitions.length === 1 ? 'partition' : 'partitions'} ${where.join(', ')}`
+  return { json: { topic, records, partitions }, text }
+}

@@ -1,0 +1,42 @@
+import { isUtf8 } from 'node:buffer'
+import type { Delivery } from '@gregor/client'
+import { headersJson } from '../consume/print-record.ts'
+
+/** Systems limit the size of an environment, and no record may keep a command from starting. */
+const bytesMax = 32 << 10
+
+/** A worker that runs inside a job must not hand on the variables of that job. */
+export const isJobVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
+
+/** What a command is told about its job. */
+export function jobVariables(group: string, delivery: Delivery): Record<string, string> {
+  const { topic, partition, offset, timestamp, deliveryCount } = delivery
+  return {
+    GREGOR_GROUP: group,
+    GREGOR_TOPIC: topic,
+    GREGOR_PARTITION: String(partition),
+    GREGOR_OFFSET: String(offset),
+    GREGOR_TIMESTAMP: String(timestamp),
+    GREGOR_TRY: String(deliveryCount),
+    ...keyVariables(delivery),
+    ...headerVariables(delivery)
+  }
+}
+
+function keyVariables({ key }: Delivery): Record<string, string> {
+  if (key === null || key.length > bytesMax) return {}
+  return isText(key) ? { GREGOR_KEY: key.toString() } : { GREGOR_KEY_BASE64: key.toString('base64') }
+}
+
+function headerVariables({ headers }: Delivery): Record<string, string> {
+  const all = JSON.stringify(headersJson(headers))
+  if (Buffer.byteLength(all) > bytesMax) return {}
+  const variables: Record<string, string> = { GREGOR_HEADERS: all }
+  for (const { key, value } of headers)
+    if (value !== null && isText(value))
+      variables[`GREGOR_HEADER_${key.replaceAll(/\W/g, '_').toUpperCase()}`] = value.toString()
+  return variables
+}
+
+/** A zero byte would end the variable. */
+const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.includes(0)

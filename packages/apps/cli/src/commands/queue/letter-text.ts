@@ -1,0 +1,50 @@
+import { isUtf8 } from 'node:buffer'
+import { sizeText } from '@gregor/base'
+import { table } from '@gregor/admin/format/table'
+import { time } from '@gregor/admin/format/units'
+import { type DeadLetter, type FoundJob, recordText } from '@gregor/admin/queues'
+import { headersJson, jsonOf } from '../consume/print-record.ts'
+
+export interface OpenedLetter {
+  readonly letter: DeadLetter
+  /** Undefined = there is no copy, and the record is gone. */
+  readonly job: FoundJob | undefined
+}
+
+const charactersMax = 50
+
+/** `noteOf` adds a column. */
+export function lettersTable<Opened extends OpenedLetter>(
+  opened: readonly Opened[],
+  noteOf?: (one: Opened) => string
+): string {
+  const rows = opened.map((one) => {
+    const { letter, job } = one
+    const content = job === undefined ? [null, '(gone)'] : [excerpt(job.key), excerpt(job.value)]
+    const died = time(letter.diedMs)?.replace(/\.\d+Z$/, 'Z')
+    return [recordText(letter.source), died, letter.tries, letter.reason, ...content, noteOf?.(one)]
+  })
+  return table(['record', 'died', 'tries', 'reason', 'key', 'value', ...(noteOf === undefined ? [] : ['note'])], rows)
+}
+
+function excerpt(bytes: Buffer | null): string | null {
+  if (bytes === null) return null
+  if (!isUtf8(bytes)) return `(${sizeText(bytes.length)}, not text)`
+  const characters = Array.from(bytes.toString('utf8', 0, 4 * (charactersMax + 1)))
+  return characters.slice(0, charactersMax).join('') + (characters.length > charactersMax ? '…' : '')
+}
+
+/** `record` has the form that `gregor queue send --lines json` takes. */
+export function letterJson({ letter, job }: OpenedLetter): object {
+  const { source, diedMs, tries, reason, place } = letter
+  return {
+    ...source,
+    diedMs,
+    tries,
+    reason,
+    letter: place,
+    foundIn: job?.from ?? null,
+    record:
+      job === undefined ? null : { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) }
+  }
+}

@@ -1,0 +1,47 @@
+import type { Verdict } from '@gregor/client'
+
+export interface JobInput {
+  /** For standard input. */
+  readonly value: Uint8Array
+  readonly variables: Readonly<Record<string, string>>
+  readonly timeLimitMs: number | undefined
+}
+
+export type Ending =
+  | { readonly kind: 'exit'; readonly status: number }
+  | { readonly kind: 'signal'; readonly signal: string }
+  | { readonly kind: 'time-limit' }
+  | { readonly kind: 'not-started'; readonly why: string }
+
+/** The command of a worker. */
+export interface Program {
+  readonly name: string
+  /** Never rejects. */
+  readonly run: (job: JobInput) => Promise<Ending>
+}
+
+/** EX_DATAERR of sysexits.h: the input is wrong. Programs that crash end with other statuses. */
+const rejectStatus = 65
+
+export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
+  if (ending.kind !== 'exit') return 'release'
+  if (ending.status === 0) return 'accept'
+  return ending.status === rejectStatus ? 'reject' : 'release'
+}
+
+/** Shells and `env` end with these statuses when they cannot run a program. */
+export const saysNotRunnable = (ending: Ending): boolean =>
+  ending.kind === 'exit' && (ending.status === 126 || ending.status === 127)
+
+export function endingText(ending: Ending): string {
+  switch (ending.kind) {
+    case 'exit':
+      return `exit status ${ending.status}`
+    case 'signal':
+      return `ended by ${ending.signal}`
+    case 'time-limit':
+      return 'stopped at the time limit'
+    case 'not-started':
+      return ending.why
+  }
+}

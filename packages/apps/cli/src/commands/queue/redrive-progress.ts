@@ -1,0 +1,106 @@
+import type { Session } from '@gregor/admin'
+import { endOffsets, offsetsAt } from '@gregor/admin/consume'
+import { offsetsByPartition } from '@gregor/admin/groups'
+import { headerText, jobName, type Mailbox, originHeader } from '@gregor/admin/queues'
+import {
+  checked,
+  CommandError,
+  type FetchPosition,
+  logPlace,
+  PartitionReader,
+  partitionText,
+  patiently,
+  type TopicPartition
+} from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
+
+/** The start offset of a share group that has none. */
+const noOffset = -1
+
+/**
+ * Sending jobs and marking their letters are two steps, and a transaction would not join them: share groups read aborted records by
+ * default. So a run saves the end of a partition before it first writes there, and removes that checkpoint when it has finished. A
+ * run that finds a checkpoint reads the partition from there to see which jobs were sent.
+ */
+export class RedriveProgress {
+  /** The names of the jobs that unfinished runs have sent. */
+  readonly sentBefore = new Set<string>()
+  readonly #session: Session
+  readonly #mailbox: Mailbox
+  readonly #checkpoints: Map<string, FetchPosition>
+
+  private constructor(session: Session, mailbox: Mailbox) {
+    this.#session = session
+    this.#mailbox = mailbox
+    this.#checkpoints = new Map(mailbox.checkpoints.map((at) => [partitionText(at), at]))
+  }
+
+  static async load(session: Session, mailbox: Mailbox): Promise<RedriveProgress> {
+    const progress = new RedriveProgress(session, mailbox)
+    if (mailbox.checkpoints.length > 0) await progress.#findSentJobs()
+    return progress
+  }
+
+  /** To be called before jobs are sent to these partitions. */
+  async begin(places: readonly TopicPartition[]): Promise<void> {
+    const fresh = new Map(
+      places.map(({ topic, partition }) => [partitionText({ topic, partition }), { topic, partition }])
+    )
+    for (const name of this.#checkpoints.keys()) fresh.delete(name)
+    if (fresh.size === 0) return
+    const ends = await endOffsets(this.#session.cluster, [...fresh.values()])
+    await this.#mailbox.save(ends)
+    for (const end of ends) this.#checkpoints.set(partitionText(end), end)
+  }
+
+  /** To be called when the letters of all jobs that were sent, by any run, are marked. */
+  async finish(): Promise<void> {
+    const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: noOffset }))
+    if (cleared.length > 0) await this.#mailbox.save(cleared)
+  }
+
+  async #findSentJobs(): Promise<void> {
+    const { cluster, stopping } = this.#session
+    const { checkpoints } = this.#mailbox
+    const starts = offsetsByPartition(await offsetsAt(cluster, checkpoints, logPlace.earliest))
+    const ends = new Map<string, number>()
+    for (const at of checkpoints) ends.set(partitionText(at), await settledEnd(this.#session, at))
+    const isUnread = (at: FetchPosition): boolean => at.offset < ends.get(partitionText(at))!
+    const from = checkpoints.map((at) => ({ ...at, offset: Math.max(at.offset, starts.get(partitionText(at))!) }))
+    const reader = new PartitionReader(this.#session, from.filter(isUnread), { readCommitted: false })
+    while (reader.positions.some(isUnread) && !stopping.aborted)
+      for (const { records } of await reader.next(isUnread))
+        for (const record of records) {
+          const origin = headerText(record, originHeader)
+          if (origin !== undefined) this.sentBefore.add(jobName(origin, record))
+        }
+  }
+}
+
+/** The end of a partition, once all that its leader has now is readable. The last write of a killed run may still be replicating. */
+function settledEnd(session: Session, place: TopicPartition): Promise<number> {
+  let awaited = Infinity
+  return patiently(session, async () => {
+    awaited = Math.min(awaited, await logEndOf(session, place))
+    const { offset } = (await endOffsets(session.cluster, [place]))[0]!
+    if (offset >= awaited) return offset
+    const why = `${partitionText(place)} has records that are not replicated yet, and an earlier run may have sent them; try again later`
+    throw new CommandError(why, { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE })
+  })
+}
+
+/** The end of the present leader epoch includes the records above the high watermark (KIP-320). */
+async function logEndOf({ cluster }: Session, { topic, partition }: TopicPartition): Promise<number> {
+  const name = partitionText({ topic, partition })
+  const { topics } = await cluster.metadata([topic])
+  const { leaderId = -1, leaderEpoch = -1 } =
+    topics[0]?.partitions.find((one) => one.partitionIndex === partition) ?? {}
+  if (leaderId < 0) checked(ErrorCode.LEADER_NOT_AVAILABLE, name)
+  const partitions = [{ partition, currentLeaderEpoch: leaderEpoch, leaderEpoch }]
+  const leader = await cluster.broker(leaderId)
+  const response = await leader.request(OffsetForLeaderEpochApi, { replicaId: -1, topics: [{ topic, partitions }] })
+  const { errorCode, endOffset } = response.topics[0]!.partitions[0]!
+  checked(errorCode, name)
+  return endOffset
+}

@@ -1,0 +1,233 @@
+import type { Report, Session } from '@gregor/admin'
+import { count } from '@gregor/admin/format/table'
+import {
+  type DeadLetter,
+  delayMsOf,
+  jobName,
+  jobOf,
+  Mailbox,
+  partitionsOfQueue,
+  recordText,
+  redriven,
+  retentionMsOf,
+  timeNotes
+} from '@gregor/admin/queues'
+import { CommandError, ifAllowed, partitionOfKey } from '@gregor/client'
+import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
+import { RedriveProgress } from './redrive-progress.ts'
+import { Resender } from './resender.ts'
+import { SourceRecords } from './source-records.ts'
+
+export interface RedriveOptions {
+  readonly count?: number
+  readonly execute?: boolean
+}
+
+/** A letter, and why it is passed over if it is. `sentBefore`: by a run that did not finish. */
+interface Planned extends OpenedLetter {
+  skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
+  /** Of the job's topic. It is looked up only for a job that is not due yet. */
+  readonly retentionMs: number
+}
+
+interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
+  readonly topics: Set<string>
+  readonly shown: Planned[]
+  /** Why the first job was refused. */
+  refusal: string | undefined
+}
+
+/** So many letters are sent before they are marked. */
+const lotMax = { letters: 500, bytes: 8 << 20 }
+const shownMax = 20
+
+/** `gregor queue redrive GROUP`. */
+export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
+  const mailbox = await Mailbox.open(session, group)
+  const executed = options.execute === true
+  const run = new Redrive(session, mailbox, await RedriveProgress.load(session, mailbox))
+  const { sums } = run
+  try {
+    await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
+  } catch (error) {
+    if (!(error instanceof CommandError) || !executed || sums.sent === 0) throw error
+    throw new CommandError(`${error.message} (${count(sums.sent, 'job')} had been sent again by then)`, {
+      cause: error
+    })
+  }
+  const { sent: jobs, gone, twice, sentBefore, refused, shown } = sums
+  const letters = shown.map((one) => ({ ...letterJson(one), skipped: one.skipped ?? null }))
+  const topics = [...sums.topics]
+  return {
+    json: { group, topic: mailbox.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
+    text:
+      shown.length === 0
+        ? `Group ${group} has no dead letters that wait in ${mailbox.topic}.`
+        : sumsText(sums, { executed, nowMs: session.clock.wallMs() }),
+    healthy: refused === 0
+  }
+}
+
+/** One run of the command. */
+class Redrive {
+  readonly sums: Sums = {
+    sent: 0,
+    gone: 0,
+    twice: 0,
+    sentBefore: 0,
+    refused: 0,
+    topics: new Set(),
+    shown: [],
+    refusal: undefined
+  }
+  readonly #session: Session
+  readonly #mailbox: Mailbox
+  readonly #progress: RedriveProgress
+  readonly #sources: SourceRecords
+  readonly #sender: Resender
+  readonly #retentions = new Map<string, number>()
+  #hasSeenAll = false
+
+  constructor(session: Session, mailbox: Mailbox, progress: RedriveProgress) {
+    this.#session = session
+    this.#mailbox = mailbox
+    this.#progress = progress
+    this.#sources = new SourceRecords(session)
+    this.#sender = new Resender(session)
+  }
+
+  async preview(jobsMax: number): Promise<void> {
+    for await (const one of this.#plan(jobsMax)) add(this.sums, [one])
+  }
+
+  async execute(jobsMax: number): Promise<void> {
+    const { stopping } = this.#session
+    let isMarking = true
+    for await (const lot of lotsOf(this.#plan(jobsMax))) {
+      if (stopping.aborted) break
+      if (this.sums.shown.length === 0) await this.#mailbox.checkMarking()
+      await this.#send(lot)
+      add(this.sums, lot)
+      // A mark would pass over a refused job whose letter could not be kept. The checkpoints then tell what was sent.
+      isMarking &&= await this.#keepRefused(lot)
+      if (isMarking) await this.#mailbox.markRedriven(lot.map(({ letter }) => letter))
+    }
+    const coversEarlierRuns = this.#mailbox.checkpoints.length === 0 || (this.#hasSeenAll && !stopping.aborted)
+    if (isMarking && coversEarlierRuns) await this.#progress.finish()
+  }
+
+  async *#plan(jobsMax: number): AsyncGenerator<Planned> {
+    // A broker that fails while it writes a letter may write it twice.
+    const seen = new Set<string>()
+    for await (const letter of this.#mailbox.letters({ withRedriven: false })) {
+      const job = jobOf(letter, await this.#sources.at(letter.source))
+      const name = jobName(recordText(letter.source), job)
+      const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
+      if (repeated === undefined && seen.size >= jobsMax) return
+      if (repeated === undefined && job !== undefined) seen.add(name)
+      const isDelayed = job !== undefined && delayMsOf(job, this.#session.clock.wallMs()) > 0
+      const retentionMs = isDelayed ? await this.#retentionMsOf(letter.source.topic) : Infinity
+      yield { letter, job, retentionMs, skipped: repeated ?? (job === undefined ? 'gone' : undefined) }
+    }
+    this.#hasSeenAll = true
+  }
+
+  /** A preview also lists the jobs of a topic that was deleted. */
+  async #retentionMsOf(topic: string): Promise<number> {
+    if (!this.#retentions.has(topic) && (await this.#sources.partitionsOf(topic)) > 0)
+      this.#retentions.set(topic, await retentionMsOf(this.#session.cluster, topic))
+    return this.#retentions.get(topic) ?? Infinity
+  }
+
+  /** Appends the jobs to the partitions that they came from. */
+  async #send(lot: readonly Planned[]): Promise<void> {
+    const timestamp = this.#session.clock.wallMs()
+    const outgoing = []
+    for (const planned of lot) {
+      const { letter, job, skipped, retentionMs } = planned
+      if (job === undefined || skipped !== undefined) continue
+      const record = { ...redriven(job, letter.source, timestamp, retentionMs), timestamp }
+      outgoing.push({
+        planned,
+        record,
+        topic: letter.source.topic,
+        partition: await this.#partitionFor(letter, job.key)
+      })
+    }
+    await this.#progress.begin(outgoing)
+    for (const [{ planned }, why] of await this.#sender.send(outgoing)) {
+      planned.skipped = 'refused'
+      this.sums.refusal ??= why
+    }
+  }
+
+  /** Appends the letters of refused jobs to their topic again, so that they still wait. Resolves with whether that worked. */
+  async #keepRefused(lot: readonly Planned[]): Promise<boolean> {
+    const letters = lot
+      .filter(({ skipped }) => skipped === 'refused')
+      .map(({ letter: { place, record, diedMs } }) => ({ ...place, record: { ...record, timestamp: diedMs } }))
+    return (await ifAllowed(this.#sender.send(letters)))?.size === 0
+  }
+
+  /** A topic that was made again may have fewer partitions. */
+  async #partitionFor({ source }: DeadLetter, key: Buffer | null): Promise<number> {
+    const { topic, partition } = source
+    const partitions =
+      (await this.#sources.partitionsOf(topic)) || (await partitionsOfQueue(this.#session.cluster, topic)).length
+    return partition < partitions || key === null ? partition % partitions : partitionOfKey(key, partitions)
+  }
+}
+
+async function* lotsOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planned[]> {
+  let lot: Planned[] = []
+  let bytes = 0
+  for await (const one of planned) {
+    lot.push(one)
+    bytes += one.job?.value?.length ?? 0
+    if (lot.length < lotMax.letters && bytes < lotMax.bytes) continue
+    yield lot
+    lot = []
+    bytes = 0
+  }
+  if (lot.length > 0) yield lot
+}
+
+function add(sums: Sums, lot: readonly Planned[]): void {
+  for (const one of lot) {
+    sums[one.skipped ?? 'sent']++
+    if (one.skipped === undefined) sums.topics.add(one.letter.source.topic)
+    if (sums.shown.length < shownMax) sums.shown.push(one)
+  }
+}
+
+const skipNotes = {
+  gone: 'skipped',
+  twice: 'skipped: its second letter',
+  sentBefore: 'skipped: sent by an earlier run',
+  refused: 'refused'
+}
+
+function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }): string {
+  const { sent, gone, twice, sentBefore, refused, topics, shown } = sums
+  const more = sent + gone + twice + sentBefore + refused - shown.length
+  const noteOf = ({ job, skipped, retentionMs }: Planned): string => {
+    if (skipped !== undefined) return skipNotes[skipped]
+    return [job!.from === 'copy' ? 'from the copy' : '', ...timeNotes(job!, nowMs, retentionMs)]
+      .filter(Boolean)
+      .join(', ')
+  }
+  const to = [...topics].join(', ')
+  return [
+    lettersTable(shown, shown.some((one) => noteOf(one) !== '') ? noteOf : undefined),
+    more > 0 && `… and ${more} more`,
+    sent > 0 &&
+      `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
+    gone > 0 && `${count(gone, 'job')} cannot be sent: the record is deleted, and the letter has no copy.`,
+    sentBefore > 0 && `${count(sentBefore, 'job')} had been sent by an earlier run.`,
+    refused > 0 &&
+      `${count(refused, 'job')} not sent: ${sums.refusal}. The next run tries again. For a job that is too large, raise max.message.bytes of the topic first.`,
+    !executed && 'Nothing was changed: add --execute to send.'
+  ]
+    .filter((line) => line !== false)
+    .join('\n')
+}

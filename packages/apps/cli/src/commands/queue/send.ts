@@ -1,0 +1,63 @@
+import { Readable } from 'node:stream'
+import { parseSearchTime, type Report, type Session } from '@gregor/admin'
+import { time } from '@gregor/admin/format/units'
+import { partitionsOfQueue, whyDelayIsTooLong } from '@gregor/admin/queues'
+import { CommandError, LongLineError, usageError } from '@gregor/client'
+import { produce, type ProduceOptions } from '../produce/produce.ts'
+
+/** Lengths of time are in milliseconds. */
+interface Schedule {
+  readonly delay?: number
+  readonly deliverAt?: string
+  readonly expiresIn?: number
+  readonly expiresAt?: string
+}
+
+export type SendOptions = Omit<ProduceOptions, 'acks' | 'headersAt'> & Schedule
+
+/** `gregor queue send TOPIC [JOB...]`. */
+export async function sendJobs(
+  session: Session,
+  { topic, jobs }: { readonly topic: string; readonly jobs: readonly string[] },
+  options: SendOptions
+): Promise<Report> {
+  const nowMs = session.clock.wallMs()
+  const headersAt = timeHeaders(options, nowMs)
+  await partitionsOfQueue(session.cluster, topic)
+  const dueMs = moment(options.deliverAt, options.delay)?.(nowMs) ?? nowMs
+  const problem = await whyDelayIsTooLong(session, topic, dueMs - nowMs)
+  if (problem !== undefined) throw new CommandError(problem)
+  const lines = jobs.length === 0 ? session.lines : asLines(jobs)
+  return produce({ ...session, lines }, topic, { ...options, acks: 'all', headersAt })
+}
+
+/** An argument is one job, even if it has several lines. */
+const asLines =
+  (jobs: readonly string[]): Session['lines'] =>
+  (bytesMax) => {
+    const lines = jobs.map((job) => Buffer.from(job))
+    const long = lines.findIndex(({ length }) => length > bytesMax)
+    if (long >= 0) throw new LongLineError(long + 1, bytesMax)
+    return Readable.from([lines])
+  }
+
+/** A delay counts from when a job is read, because standard input may stay open for days. Throws a usage error. */
+export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number) => [string, string][] {
+  const deliveryMs = moment(schedule.deliverAt, schedule.delay)
+  const expiryMs = moment(schedule.expiresAt, schedule.expiresIn)
+  if (expiryMs !== undefined && expiryMs(startMs) <= Math.max(startMs, deliveryMs?.(startMs) ?? 0))
+    throw usageError(`the jobs would expire at ${time(expiryMs(startMs))}, before they can be delivered`)
+  return (nowMs) => {
+    const headers: [string, string][] = []
+    if (deliveryMs !== undefined) headers.push(['deliver-at', String(deliveryMs(nowMs))])
+    if (expiryMs !== undefined) headers.push(['expires-at', String(expiryMs(nowMs))])
+    return headers
+  }
+}
+
+function moment(at: string | undefined, afterMs: number | undefined): ((nowMs: number) => number) | undefined {
+  if (at === undefined) return afterMs === undefined ? undefined : (nowMs) => nowMs + afterMs
+  const atMs = parseSearchTime(at)
+  // Brokers would not understand a time before 1970.
+  return () => Math.max(0, atMs)
+}

@@ -1,0 +1,75 @@
+import type { Session } from '@gregor/admin'
+import { findPartitions } from '@gregor/admin/queues'
+import {
+  checked,
+  CommandError,
+  type FetchPosition,
+  fetchRecords,
+  leadersOf,
+  partitionText,
+  patiently
+} from '@gregor/client'
+import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
+
+/** Records that died together are often neighbours. */
+const readBytes = 64 << 10
+/** The number of partitions of which the last read is kept. */
+const keptMax = 64
+
+interface Stretch {
+  readonly fromOffset: number
+  readonly nextOffset: number
+  readonly records: ReadonlyMap<number, KafkaRecord>
+}
+
+/** Reads single records by their places. */
+export class SourceRecords {
+  readonly #session: Session
+  readonly #counts = new Map<string, number>()
+  readonly #stretches = new Map<string, Stretch>()
+
+  constructor(session: Session) {
+    this.#session = session
+  }
+
+  /** 0 for a topic that does not exist. */
+  async partitionsOf(topic: string): Promise<number> {
+    const partitions = this.#counts.get(topic) ?? (await findPartitions(this.#session.cluster, topic))?.length ?? 0
+    this.#counts.set(topic, partitions)
+    return partitions
+  }
+
+  /** Undefined when the record is gone. Rejects when it may still be there, but cannot be read. */
+  async at(position: FetchPosition): Promise<KafkaRecord | undefined> {
+    const { topic, partition, offset } = position
+    if (partition >= (await this.partitionsOf(topic))) return undefined
+    const name = partitionText(position)
+    let stretch = this.#stretches.get(name)
+    if (stretch === undefined || offset < stretch.fromOffset || offset >= stretch.nextOffset) {
+      stretch = await patiently(this.#session, () => this.#read(position))
+      if (this.#stretches.size >= keptMax) this.#stretches.clear()
+      this.#stretches.set(name, stretch)
+    }
+    return stretch.records.get(offset)
+  }
+
+  async #read(position: FetchPosition): Promise<Stretch> {
+    const { cluster } = this.#session
+    const name = partitionText(position)
+    const leader = (await leadersOf(cluster, [position])).get(name)
+    if (leader === undefined) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
+    const [fetched] = await fetchRecords(await cluster.broker(leader), [position], { waitMs: 0, bytesMax: readBytes })
+    const {
+      errorCode = ErrorCode.UNKNOWN_SERVER_ERROR,
+      records = [],
+      nextOffset = 0,
+      logStartOffset = 0
+    } = fetched ?? {}
+    if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) checked(errorCode, name)
+    return {
+      fromOffset: position.offset,
+      nextOffset: Math.max(nextOffset, logStartOffset),
+      records: new Map(Array.from(records, (record) => [record.offset, record]))
+    }
+  }
+}

@@ -1,0 +1,96 @@
+import type { Report, Session } from '@gregor/admin'
+import { count } from '@gregor/admin/format/table'
+import { shareOffsets } from '@gregor/admin/groups'
+import {
+  beginAtEarliest,
+  deadLetterFault,
+  deadLetterTopicIn,
+  deadLetterTopicKey,
+  partitionsOfQueue,
+  priorityKey,
+  type Queue,
+  queueArguments,
+  queueOf,
+  type Settings,
+  settingsOf
+} from '@gregor/admin/queues'
+import { CommandError, ifAllowed, patiently, ShareConsumer } from '@gregor/client'
+import type { Program } from './program.ts'
+import { type Tally, Worker, type WorkerOptions } from './worker.ts'
+
+export interface WorkOptions extends WorkerOptions {
+  readonly group?: string
+  readonly json?: boolean
+}
+
+/** `gregor queue work TOPIC -- COMMAND`. Jobs that fail do not make it fail. Standard output belongs to the command. */
+export async function work(
+  session: Session,
+  { topics, program }: { readonly topics: readonly string[]; readonly program: Program },
+  options: WorkOptions
+): Promise<Report | void> {
+  const queue = queueOf(topics, options.group)
+  for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
+  await patiently(session, () => beginAtEarliest(session, queue))
+  const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
+  if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
+  const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
+  const ordering = settings?.get('share.ordering')?.value
+  // The config may be hidden from this user, or change while the worker runs.
+  const consumer = new ShareConsumer(session, {
+    ...queue,
+    newLeaderWaitMs: () => (ordering === 'none' ? 2000 : 30_000)
+  })
+  const parts = {
+    ...queue,
+    priority,
+    ordersByKey: ordering === 'key',
+    consumer,
+    program,
+    isEmpty: () => isEmpty(session, queue)
+  }
+  const worker = new Worker(session, parts, options)
+  try {
+    await consumer.join()
+    if (options.quiet !== true) session.remark(`working on ${topics.join(', ')} in group ${queue.group}; Ctrl-C stops`)
+    await worker.run()
+  } finally {
+    await consumer.close()
+  }
+  const text = tallyText(worker.tally)
+  if (options.json === true) return { json: { ...queue, ...worker.tally }, text }
+  if (options.quiet !== true) session.remark(text)
+}
+
+/** Tells the user before the first job if those that are given up will be gone. */
+async function warnOfLosses(
+  { cluster, remark }: Session,
+  { queue, settings }: { readonly queue: Queue; readonly settings: Settings },
+  { quiet }: WorkOptions
+): Promise<void> {
+  const { group } = queue
+  const topic = deadLetterTopicIn(settings)
+  const fault = topic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, topic))
+  if (fault !== undefined) remark(`${fault.what}; ${fault.todo}`)
+  if (settings.get(deadLetterTopicKey)?.source === 'default' && quiet !== true)
+    remark(
+      `group ${group} drops the jobs that it gives up; \`gregor queue setup ${queueArguments(queue)}\` keeps them as dead letters`
+    )
+}
+
+/** Whether all records of the topics are done, by any worker. False while that is unknown. */
+async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): Promise<boolean> {
+  try {
+    const offsets = await shareOffsets(await cluster.coordinator(group, pause), group)
+    const own = offsets.filter(({ topic }) => topics.includes(topic))
+    return own.length > 0 && own.every(({ lag }) => lag === 0)
+  } catch (error) {
+    if (error instanceof CommandError) return false
+    throw error
+  }
+}
+
+function tallyText({ accepted, released, rejected, unconfirmed }: Tally): string {
+  const tries = count(accepted + released + rejected + unconfirmed, 'try', 'tries')
+  return `${tries}: ${accepted} accepted, ${released} released, ${rejected} rejected${unconfirmed > 0 ? `, ${unconfirmed} not confirmed` : ''}`
+}

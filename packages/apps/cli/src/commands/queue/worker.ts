@@ -1,0 +1,193 @@
+import type { Session } from '@gregor/admin'
+import { duration } from '@gregor/admin/format/units'
+import { recordText } from '@gregor/admin/queues'
+import {
+  CommandError,
+  type Delivery,
+  type Outcome,
+  partitionText,
+  type ShareConsumer,
+  takeByPriority
+} from '@gregor/client'
+import { jobVariables } from './job-variables.ts'
+import { type Ending, endingText, type Program, saysNotRunnable, verdictOf } from './program.ts'
+
+/** Lengths of time are in milliseconds. */
+export interface WorkerOptions {
+  readonly concurrency: number
+  readonly timeLimit?: number
+  readonly count?: number
+  readonly untilEmpty?: boolean
+  readonly untilIdle?: number
+  readonly quiet?: boolean
+}
+
+export interface WorkerParts {
+  readonly group: string
+  readonly consumer: Pick<ShareConsumer, 'take' | 'acknowledge' | 'seesAll'>
+  readonly topics: readonly string[]
+  /** share.topic.priority */
+  readonly priority: readonly string[]
+  readonly ordersByKey: boolean
+  readonly program: Program
+  readonly isEmpty: () => Promise<boolean>
+}
+
+/** Numbers of tries. `unconfirmed`: the broker did not take the result, or did not say so. */
+export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
+
+type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
+
+const results = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
+/** How often a worker without jobs looks whether it is to end. */
+const lookMs = 500
+/** A lock is renewed this often within its duration, so that one renewal may come late. */
+const renewalsPerLock = 3
+
+/** Takes as many jobs as it can run at once, keeps their locks while they run, and acknowledges each when it has ended. */
+export class Worker {
+  readonly tally: Tally = { accepted: 0, released: 0, rejected: 0, unconfirmed: 0 }
+  readonly #session: WorkerSession
+  readonly #parts: WorkerParts
+  readonly #options: WorkerOptions
+  readonly #running = new Set<Promise<void>>()
+  /** The newest run of each key that has not ended. */
+  readonly #lastOfKey = new Map<string, Promise<Ending>>()
+  /** Aborts with the reason when the worker cannot go on. */
+  readonly #broken = new AbortController()
+  #onJobEnd = (): void => {}
+  #taken = 0
+  #hasRun = false
+  #busyAtMs: number | undefined
+
+  constructor(session: WorkerSession, parts: WorkerParts, options: WorkerOptions) {
+    this.#session = session
+    this.#parts = parts
+    this.#options = options
+  }
+
+  /** Jobs that have begun are always finished and acknowledged, even when it rejects. */
+  async run(): Promise<void> {
+    const { stopping, remark } = this.#session
+    const tellStop = (): void => {
+      if (this.#running.size > 0) remark('stopping when the running jobs have ended; a second signal kills them')
+    }
+    stopping.addEventListener('abort', tellStop)
+    try {
+      await this.#takeJobs()
+    } finally {
+      await Promise.all(this.#running)
+      stopping.removeEventListener('abort', tellStop)
+    }
+    this.#broken.signal.throwIfAborted()
+  }
+
+  async #takeJobs(): Promise<void> {
+    const { concurrency, count = Infinity, untilIdle = Infinity } = this.#options
+    const { signal } = this.#broken
+    const { consumer, topics, priority } = this.#parts
+    const take = takeByPriority(consumer, topics, () => priority)
+    while (!this.#session.stopping.aborted && !signal.aborted && this.#taken < count) {
+      const recordsMax = Math.min(concurrency - this.#running.size, count - this.#taken)
+      if (recordsMax === 0) {
+        await new Promise<void>((resolve) => (this.#onJobEnd = resolve))
+        continue
+      }
+      const deliveries = await take({ recordsMax, waitMs: Math.min(lookMs, untilIdle), signal })
+      // Even after a stop: they have used up a try.
+      for (const delivery of deliveries) this.#start(delivery)
+      if (this.#running.size === 0 && (await this.#isFinished())) return
+    }
+  }
+
+  async #isFinished(): Promise<boolean> {
+    const { untilEmpty, untilIdle = Infinity } = this.#options
+    const nowMs = this.#session.clock.monotonicMs()
+    // A worker that cannot reach its partitions does not know whether they have jobs.
+    if (!this.#parts.consumer.seesAll) this.#busyAtMs = undefined
+    else if (nowMs - (this.#busyAtMs ??= nowMs) >= untilIdle) return true
+    return untilEmpty === true && this.#parts.isEmpty()
+  }
+
+  #start(delivery: Delivery): void {
+    this.#taken++
+    const job = this.#work(delivery)
+      .catch((error: unknown) => this.#broken.abort(error))
+      .finally(() => {
+        this.#running.delete(job)
+        this.#busyAtMs = this.#session.clock.monotonicMs()
+        this.#onJobEnd()
+      })
+    this.#running.add(job)
+  }
+
+  async #work(delivery: Delivery): Promise<void> {
+    const { consumer } = this.#parts
+    const { clock } = this.#session
+    const startMs = clock.monotonicMs()
+    const ended = new AbortController()
+    const running = this.#runInOrder(delivery)
+    const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
+    const tookMs = clock.monotonicMs() - startMs
+    // Before the release, or this worker would take the job again.
+    this.#checkProgram(ending)
+    this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
+  }
+
+  /** After a lock was lost, the broker delivers jobs of its key while the command still runs here. They wait for it. */
+  async #runInOrder(delivery: Delivery): Promise<Ending> {
+    const { group, program, ordersByKey } = this.#parts
+    const run = (): Promise<Ending> =>
+      program.run({
+        value: delivery.value ?? Buffer.alloc(0),
+        variables: jobVariables(group, delivery),
+        timeLimitMs: this.#options.timeLimit
+      })
+    if (!ordersByKey || delivery.key === null) return run()
+    const key = `${partitionText(delivery)} ${delivery.key.toString('latin1')}`
+    const running = this.#lastOfKey.get(key)?.then(run) ?? run()
+    this.#lastOfKey.set(key, running)
+    const ending = await running
+    if (this.#lastOfKey.get(key) === running) this.#lastOfKey.delete(key)
+    return ending
+  }
+
+  /** A command whose lock is lost runs on: stopping it halfway would not undo what it has done. */
+  async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
+    const { pause, remark } = this.#session
+    for (let { lockMs } = delivery; ;) {
+      await pause(lockMs / renewalsPerLock, ended)
+      if (ended.aborted) return
+      const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
+      if (outcome.status === 'done') ({ lockMs } = outcome)
+      else remark(`${tryText(delivery)}: its lock was not renewed, so another worker may get it: ${outcome.why}`)
+      if (outcome.status === 'lost') return
+    }
+  }
+
+  /** A worker whose command does not run would use up the tries of the whole queue. */
+  #checkProgram(ending: Ending): void {
+    const isBroken = ending.kind === 'not-started' || (saysNotRunnable(ending) && !this.#hasRun)
+    if (!isBroken) this.#hasRun = true
+    else
+      this.#broken.abort(
+        new CommandError(
+          `${this.#parts.program.name} cannot run its job (${endingText(ending)}); this worker ends, so that the jobs keep their tries`
+        )
+      )
+  }
+
+  #report(delivery: Delivery, run: { readonly ending: Ending; readonly tookMs: number }, outcome: Outcome): void {
+    const result = results[verdictOf(run.ending)]
+    const how = `after ${duration(run.tookMs)}${result === 'accepted' ? '' : ` (${endingText(run.ending)})`}`
+    this.tally[outcome.status === 'done' ? result : 'unconfirmed']++
+    if (outcome.status !== 'done')
+      this.#session.remark(
+        `${tryText(delivery)}: ended ${how}, but could not be ${result} and may be delivered again: ${outcome.why}`
+      )
+    else if (result !== 'accepted' || this.#options.quiet !== true)
+      this.#session.remark(`${tryText(delivery)}: ${result} ${how}`)
+  }
+}
+
+const tryText = (delivery: Delivery): string => `${recordText(delivery)}, try ${delivery.deliveryCount}`

@@ -1,0 +1,30 @@
+import { sizeText } from '@gregor/base'
+import { printable, table } from '@gregor/admin/format/table'
+import { time } from '@gregor/admin/format/units'
+import type { RecoveredTopic } from '@gregor/tier'
+
+/** A row for each partition. */
+export function partitionsTable(topics: readonly RecoveredTopic[]): string {
+  const rows = topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partition, startOffset, endOffset, bytes, newestMs }) => [
+      name,
+      partition,
+      startOffset,
+      endOffset,
+      sizeText(bytes),
+      time(newestMs ?? -1)
+    ])
+  )
+  return table(['topic', 'partition', 'first offset', 'next offset', 'size', 'newest record'], rows)
+}
+
+export const remarkLines = ({ name, remarks }: RecoveredTopic): string[] =>
+  remarks.map((remark) => printable(`${name}: ${remark}`))
+
+export const missingTail =
+  'records from the next offset on, if there were any: they were not uploaded, and new records get their offsets'
+export const missingOffsets =
+  'the offsets of groups: set them with `gregor groups reset-offsets` before consumers start'
+
+export const missingText = (missing: readonly string[]): string =>
+  ['Missing:', ...missing.map((what) => `- ${printable(what)}`)].join('\n')

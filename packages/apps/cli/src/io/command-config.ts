@@ -1,0 +1,58 @@
+import { readFile } from 'node:fs/promises'
+import { asError } from '@gregor/base'
+import { ClientTls, type SaslLogin, saslLogin, usageError } from '@gregor/client'
+import { type BrokerConfigValues, parseBrokerConfig, parseProperties, securityProtocols } from '@gregor/config'
+import { loadCertificates, StoreError, tlsParameters } from '@gregor/tls'
+
+/** How the command connects to brokers. */
+export interface ClientSecurity {
+  /** Undefined = in the clear. */
+  readonly tls?: ClientTls | undefined
+  /** Undefined = without a login. */
+  readonly sasl?: SaslLogin | undefined
+}
+
+const isSecurityProtocol = (text: string): boolean => securityProtocols.some((protocol) => protocol === text)
+
+const hostKey = 'ssl.endpoint.identification.algorithm'
+
+/**
+ * Reads a file with settings of Kafka clients, as `kafka-topics --command-config` takes it. Keys that are not about security have no
+ * meaning for a command.
+ */
+export async function readCommandConfig(file: string): Promise<ClientSecurity> {
+  const text = await readFile(file, 'utf8').catch((cause: unknown) => {
+    throw usageError(`--command-config ${file} cannot be read: ${asError(cause).message}`)
+  })
+  const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
+  const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
+  if (!isSecurityProtocol(protocol)) {
+    throw usageError(
+      `${file}: there is no security.protocol ${protocol}; protocols are ${securityProtocols.join(', ')}`
+    )
+  }
+  const sasl = protocol.startsWith('SASL_') ? saslLogin(settings) : undefined
+  if (!protocol.endsWith('SSL')) return { sasl }
+  const values = tlsValues(file, settings)
+  try {
+    const certificates = await loadCertificates(values, (path) => readFile(path))
+    const tls = new ClientTls(tlsParameters(certificates, values), { checksHost: settings.get(hostKey) !== '' })
+    return { tls, sasl }
+  } catch (error) {
+    if (error instanceof StoreError) throw usageError(`${file}: ${error.message}`)
+    throw error
+  }
+}
+
+/** Clients and brokers have the same keys for their certificates. */
+function tlsValues(file: string, settings: ReadonlyMap<string, string>): BrokerConfigValues {
+  const { config, problems, unknown } = parseBrokerConfig(
+    new Map([...settings].filter(([key]) => key.startsWith('ssl.')))
+  )
+  const [problem] = problems
+  if (problem !== undefined) throw usageError(`${file}: ${problem.key}=${problem.value}: allowed is ${problem.allowed}`)
+  const [stranger] = unknown
+  if (stranger === undefined) return config.values
+  const { key, nearest } = stranger
+  throw usageError(`${file}: there is no key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
+}

@@ -1,0 +1,113 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createReadStream } from 'node:fs'
+import { access, constants, stat } from 'node:fs/promises'
+import { delimiter, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { asError } from '@gregor/base'
+import { CommandError } from '@gregor/client'
+import { isJobVariable } from '../commands/queue/job-variables.ts'
+import type { Ending, JobInput, Program } from '../commands/queue/program.ts'
+import { JobGuard } from './job-guard.ts'
+import { lastTasks } from './run.ts'
+
+/** The time between SIGTERM and SIGKILL. */
+const graceMs = 5000
+/** In a process group of its own, a job is not hit by Ctrl-C, and can be stopped with all that it has started. */
+const hasGroups = process.platform !== 'win32'
+
+/** Rejects when the command cannot be started. With `keepsOutputFree`, all that it prints goes to stderr. */
+export async function openProgram(
+  [name = '', ...args]: readonly string[],
+  { keepsOutputFree }: { readonly keepsOutputFree: boolean }
+): Promise<Program> {
+  // Windows finds programs by other rules.
+  if (hasGroups) await checkProgram(name)
+  const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
+  // Windows ends the children of a process with it.
+  const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
+  const start = ({ variables }: JobInput): ChildProcess =>
+    spawn(name, args, {
+      env: { ...inherited, ...variables },
+      stdio: ['pipe', keepsOutputFree ? process.stderr : 'inherit', 'inherit'],
+      detached: hasGroups
+    })
+  return {
+    name,
+    async run(job) {
+      try {
+        const child = start(job)
+        guard?.watch(child)
+        return await follow(child, job)
+      } catch (error) {
+        return { kind: 'not-started', why: asError(error).message }
+      }
+    }
+  }
+}
+
+function warnOfOrphans({ message }: Error): void {
+  process.stderr.write(`if this worker is killed, its commands will keep running: cannot start /bin/sh (${message})\n`)
+}
+
+async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Promise<Ending> {
+  await once(child, 'spawn')
+  // A command need not read its input.
+  child.stdin!.on('error', () => {}).end(value)
+  const kill = (): void => signalAll(child, 'SIGKILL')
+  let isLate = false
+  let timer: NodeJS.Timeout | undefined
+  const stop = (): void => {
+    isLate = true
+    signalAll(child, 'SIGTERM')
+    timer = setTimeout(kill, graceMs)
+  }
+  if (timeLimitMs !== undefined) timer = setTimeout(stop, timeLimitMs)
+  lastTasks.add(kill)
+  const [status, signal] = (await once(child, 'exit')) as [number | null, string | null]
+  lastTasks.delete(kill)
+  clearTimeout(timer)
+  child.stdin!.destroy()
+  if (!isLate) return status === null ? { kind: 'signal', signal: signal! } : { kind: 'exit', status }
+  // What it has started must not go on beside the next try.
+  kill()
+  return { kind: 'time-limit' }
+}
+
+function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (hasGroups) process.kill(-child.pid!, signal)
+    else child.kill(signal)
+  } catch {
+    // All have ended.
+  }
+}
+
+/** Looks before the first job is taken, because each failure to start would use up a try. */
+async function checkProgram(name: string): Promise<void> {
+  const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
+  for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)
+  if (name.includes('/') && (await stat(name).catch(() => undefined))?.isFile() === true)
+    throw new CommandError(`${name} is not executable; \`chmod +x ${name}\` makes it so`)
+  const hint = /\s/.test(name) ? `; for a line of shell, write -- sh -c '…'` : name.includes('/') ? '' : ' in PATH'
+  throw new CommandError(`there is no program ${JSON.stringify(name)}${hint}`)
+}
+
+async function checkInterpreter(path: string): Promise<void> {
+  // A binary may be executable without being readable.
+  const head = await text(createReadStream(path, { end: 255 })).catch(() => '')
+  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(head)?.[1]
+  if (interpreter !== undefined && !(await isExecutable(interpreter)))
+    throw new CommandError(
+      `${path} cannot be run: its first line names ${JSON.stringify(interpreter)}, which is no program`
+    )
+}
+
+async function isExecutable(path: string): Promise<boolean> {
+  try {
+    await access(path, constants.X_OK)
+    return (await stat(path)).isFile()
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,59 @@
+import { existsSync } from 'node:fs'
+import { readFile, writeFile } from 'node:fs/promises'
+import { asError, parseAddress } from '@gregor/base'
+import type { Report, Session } from '@gregor/admin'
+import { Cluster, CommandError, dialWith, parseBootstrap, usageError } from '@gregor/client'
+import { clientAddress } from '../commands/mirror/kafka-address.ts'
+import { migrateLive } from '../commands/mirror/mirror.ts'
+import { type ClusterOptions, securityOf } from './run.ts'
+
+export interface LiveOptions extends ClusterOptions {
+  /** A `server.properties` of Kafka, or addresses of its brokers. */
+  readonly from: string
+  /** As `commandConfig`, for Kafka. */
+  readonly fromConfig?: string
+  readonly output: string
+  readonly dryRun?: true
+}
+
+/** Connects `gregor migrate --live` with Kafka and with its files. */
+export async function runMigrateLive({ cluster: gregor, pause }: Session, options: LiveOptions): Promise<Report> {
+  const { from, fromConfig, commandConfig, output } = options
+  const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)
+  const bootstrap = isAddress ? from : clientAddress(from, await textOf(from))
+  const client = await textOf(fromConfig)
+  const security = fromConfig === undefined ? {} : await securityOf(fromConfig)
+  const kafka = new Cluster({
+    bootstrap: parseBootstrap(bootstrap),
+    dial: dialWith({ timeoutMs: options.timeout * 1000, ...security }),
+    advice: 'is Kafka running? --from HOST:PORT names one of its brokers, and --from-config a file for TLS or a login'
+  })
+  try {
+    return await migrateLive(
+      { kafka, gregor, pause },
+      {
+        kafka: { bootstrap, client },
+        gregor: { bootstrap: options.bootstrap, client: await textOf(commandConfig) },
+        path: output,
+        existing: existsSync(output) ? await textOf(output) : undefined,
+        create: options.dryRun === true ? undefined : (text) => create(output, text)
+      }
+    )
+  } finally {
+    kafka.close()
+  }
+}
+
+async function textOf(file: string | undefined): Promise<string> {
+  if (file === undefined) return ''
+  return readFile(file, 'utf8').catch((cause: unknown) => {
+    throw usageError(`${file} cannot be read: ${asError(cause).message}`)
+  })
+}
+
+/** Only its owner may read the file, since it may have passwords. */
+async function create(file: string, text: string): Promise<void> {
+  await writeFile(file, text, { flag: 'wx', mode: 0o600 }).catch((cause: unknown) => {
+    throw new CommandError(`${file} cannot be written: ${asError(cause).message}; --output names another file`)
+  })
+}

@@ -1,0 +1,21 @@
+import { basename, resolve } from 'node:path'
+import { CommandError } from '@gregor/client'
+import { nodeFileSystem } from '@gregor/log'
+import type { DumpedFile } from '../commands/log/dumped-file.ts'
+
+export { nodeFileSystem }
+export { run } from './run.ts'
+
+/** Opens a file for reading; throws a CommandError with the reason when that fails. */
+export async function openFile(path: string): Promise<DumpedFile> {
+  if ((await nodeFileSystem.stat(resolve(path)))?.folder === true)
+    throw new CommandError(`${path} is a directory: name one of its files`)
+  try {
+    const file = await nodeFileSystem.open(resolve(path), 'read')
+    return { path, name: basename(path), file, sizeBytes: await file.size() }
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException
+    const why = code === 'ENOENT' ? 'the file does not exist' : `it cannot be read (${code})`
+    throw new CommandError(`${path}: ${why}`, { cause })
+  }
+}

@@ -1,0 +1,145 @@
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { setTimeout as wait } from 'node:timers/promises'
+import { asError } from '@gregor/base'
+import { linesOf, type Report, type Session } from '@gregor/admin'
+import { Cluster, CommandError, dialWith, ExitCode, parseBootstrap } from '@gregor/client'
+import type { ClientSecurity } from './command-config.ts'
+import { httpDate } from './http-date.ts'
+import { httpGet } from './http-get.ts'
+import { meterFits, ProgressMeter } from './progress-meter.ts'
+import { readSecret } from './read-secret.ts'
+import { StatusLine } from './status-line.ts'
+
+/** Options that every command on a cluster has. */
+export interface ClusterOptions {
+  readonly bootstrap: string
+  readonly timeout: number
+  readonly json?: boolean
+  /** A file with the settings of Kafka clients, as Kafka's own tools take it. */
+  readonly commandConfig?: string
+}
+
+/** Runs a command on a cluster and prints its report. Resolves with the exit code; rejects only for bugs. */
+export async function runOnCluster(
+  options: ClusterOptions,
+  command: (session: Session) => Promise<Report | void>
+): Promise<ExitCode> {
+  return run(options, async () => {
+    const stopping = stopSignal()
+    const meter = meterFits() ? new ProgressMeter(process.stderr, () => performance.now()) : undefined
+    const statusLine = new StatusLine(process.stderr, () => performance.now())
+    const { commandConfig, timeout } = options
+    const security = commandConfig === undefined ? {} : await securityOf(commandConfig)
+    const dialing = { timeoutMs: timeout * 1000, ...security }
+    const cluster = new Cluster({ bootstrap: parseBootstrap(options.bootstrap), dial: dialWith(dialing) })
+    let input: typeof process.stdin | undefined
+    try {
+      return await command({
+        cluster,
+        clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
+        pause: (delayMs, until = stopping) => wait(delayMs, undefined, { signal: until }).catch(() => {}),
+        newId: () => randomBytes(16).toString('base64url'),
+        stopping,
+        print: (bytes) => print(bytes, stopping),
+        remark: (line) => {
+          meter?.clear()
+          console.error(line)
+        },
+        progress: (done, total) => meter?.show(done, total),
+        status: (line) => statusLine.show(line),
+        httpDate,
+        httpGet,
+        httpGetAsUser: async (address, path) => (await import('./http-as-user.ts')).httpAsUser(dialing, address, path),
+        httpPostAsUser: async (address, path, answerMs) =>
+          (await import('./http-as-user.ts')).httpAsUser(dialing, address, path, { method: 'POST', answerMs }),
+        lines: (bytesMax) => linesOf((input = process.stdin), bytesMax),
+        secret: (prompt) => readSecret(prompt, stopping),
+        terminal: process.stdout.isTTY
+      })
+    } finally {
+      meter?.clear()
+      statusLine.clear()
+      cluster.close()
+      // A command that fails ends, even if there is more input.
+      input?.destroy()
+    }
+  })
+}
+
+/** The code for TLS is loaded only where it is asked for. */
+export async function securityOf(commandConfig: string): Promise<ClientSecurity> {
+  const { readCommandConfig } = await import('./command-config.ts')
+  return readCommandConfig(commandConfig)
+}
+
+/** Runs a command that needs no cluster. */
+export async function run(
+  options: { readonly json?: boolean },
+  command: () => Promise<Report | void>
+): Promise<ExitCode> {
+  try {
+    const report = await command()
+    if (report === undefined) return ExitCode.ok
+    await print(`${options.json === true ? JSON.stringify(report.json, undefined, 2) : report.text}\n`)
+    return report.healthy === false ? ExitCode.failed : ExitCode.ok
+  } catch (error) {
+    if (error instanceof CommandError) {
+      console.error(`gregor: ${error.message}`)
+      return error.exitCode
+    }
+    if (process.env['GREGOR_TRACE'] !== undefined) throw error
+    console.error(`gregor: ${asError(error).message} (unexpected; GREGOR_TRACE=1 shows the stack)`)
+    return ExitCode.failed
+  }
+}
+
+async function print(output: string | Uint8Array, stopping?: AbortSignal): Promise<void> {
+  if (process.stdout.write(output) || stopping?.aborted === true) return
+  const waiting = new AbortController()
+  const { signal } = waiting
+  try {
+    await Promise.race([
+      once(process.stdout, 'drain', { signal }),
+      once(process.stdout, 'close', { signal }),
+      ...(stopping === undefined ? [] : [once(stopping, 'abort', { signal })])
+    ])
+  } catch (error) {
+    // Whoever has closed the output (`gregor … | head`) has seen enough.
+    if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
+  } finally {
+    waiting.abort()
+  }
+}
+
+/**
+ * npm, timeout and others forward a signal that the terminal has sent to this process as well: a second one within this time is
+ * the same.
+ */
+const repeatedSignalMs = 1000
+
+/** What has to be done when a second signal ends the process at once. */
+export const lastTasks = new Set<() => void>()
+
+/**
+ * Aborts at the first SIGINT or SIGTERM, and when the output is closed (`gregor consume … | head`). The next signal ends the
+ * process at once.
+ */
+function stopSignal(): AbortSignal {
+  const stop = new AbortController()
+  let askedMs: number | undefined
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.on(signal, () => {
+      askedMs ??= performance.now()
+      stop.abort()
+      if (performance.now() - askedMs <= repeatedSignalMs) return
+      for (const task of lastTasks) task()
+      process.removeAllListeners(signal)
+      process.kill(process.pid, signal)
+    })
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error
+    stop.abort()
+  })
+  return stop.signal
+}

@@ -1,0 +1,57 @@
+import type { Command } from 'commander'
+import type { AclOptions, ResourceOptions } from '@gregor/admin/acls'
+import type { ClusterOptions } from '../io/run.ts'
+import { clusterCommand, family, onCluster } from './shared.ts'
+
+export function addAcls(program: Command): void {
+  const acls = family(program, 'acls', 'list, add and remove ACLs, and ask what a user may do')
+  clusterCommand(acls, 'list', 'list the ACLs')
+    .option('--principal <principal>', 'only those of this principal')
+    .action((options: ClusterOptions & { readonly principal?: string }) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/acls')).listAcls(session, options))
+    )
+  changingCommand(acls, 'add', 'allow or forbid operations on a resource').action(
+    (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
+      onCluster(options, async (session) =>
+        (await import('@gregor/admin/acls')).addAcls(session, principal, operations, options)
+      )
+  )
+  changingCommand(acls, 'remove', 'remove ACLs, which are named as when they were added').action(
+    (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
+      onCluster(options, async (session) =>
+        (await import('@gregor/admin/acls')).removeAcls(session, principal, operations, options)
+      )
+  )
+  resourceCommand(acls, 'check', 'tell whether a user may do something, and which rule decides; exit code 1 = no')
+    .argument('<principal>', principalHelp)
+    .argument('<operation>', operationHelp)
+    .option('--host <address>', 'the address from which the user connects', '127.0.0.1')
+    .action(
+      (principal: string, operation: string, options: ClusterOptions & ResourceOptions & { readonly host: string }) =>
+        onCluster(options, async (session) =>
+          (await import('@gregor/admin/acls')).checkAccess(session, principal, operation, options)
+        )
+    )
+}
+
+const principalHelp = 'such as User:alice, or short: alice'
+const operationHelp = 'such as read, write, create, describe, all'
+
+function resourceCommand(acls: Command, name: string, description: string): Command {
+  return clusterCommand(acls, name, description)
+    .option('--topic <name>', 'a topic; * = all')
+    .option('--group <id>', 'a consumer group; * = all')
+    .option('--transactional-id <id>', 'a transactional id; * = all')
+    .option('--cluster', 'the cluster itself')
+    .option('--delegation-token <id>', 'a delegation token; * = all')
+    .option('--user-principal <principal>', 'the owner of delegation tokens, such as User:alice')
+}
+
+function changingCommand(acls: Command, name: string, description: string): Command {
+  return resourceCommand(acls, name, description)
+    .argument('<principal>', `${principalHelp}; User:* = everybody`)
+    .argument('<operation...>', operationHelp)
+    .option('--prefix', 'all resources whose names begin with the given one')
+    .option('--host <address>', 'only from this IP address, or a range such as 10.0.0.0/8; * = from anywhere', '*')
+    .option('--deny', 'forbid it, whatever other ACLs allow')
+}

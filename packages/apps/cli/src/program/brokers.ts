@@ -1,0 +1,39 @@
+import { Argument, type Command } from 'commander'
+import type { DrainOptions, RemoveOptions } from '@gregor/admin/brokers'
+import type { ClusterOptions } from '../io/run.ts'
+import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
+
+const brokerId = (): Argument =>
+  new Argument('<id>', 'node.id of the broker').argParser(wholeNumber({ max: 2 ** 31 - 1 }))
+
+export function addBrokers(program: Command): void {
+  const brokers = family(program, 'brokers', 'list the brokers, drain them and remove them')
+  clusterCommand(brokers, 'list', 'list the brokers, with the active controller, leaders, replicas and features', {
+    isDefault: true
+  }).action((options: ClusterOptions) =>
+    onCluster(options, async (session) => (await import('../commands/brokers/list.ts')).listBrokers(session))
+  )
+  clusterCommand(
+    brokers,
+    'drain',
+    'move all replicas of a broker to others, and show the progress until it has none; with --json only the present state'
+  )
+    .addArgument(brokerId())
+    .option('--dry-run', 'only check whether other brokers have room')
+    .option('--no-wait', 'begin, and return at once')
+    .action((id: number, options: ClusterOptions & DrainOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/brokers')).drainBroker(session, id, options))
+    )
+  clusterCommand(brokers, 'undrain', 'end the drain of a broker: it keeps its replicas, and takes new ones')
+    .addArgument(brokerId())
+    .action((id: number, options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('../commands/brokers/undrain.ts')).undrainBroker(session, id))
+    )
+  clusterCommand(brokers, 'remove', 'forget a broker that is stopped and has no replicas')
+    .addArgument(brokerId())
+    .option('--accept-loss', 'give up records that only this broker has, and move its other replicas')
+    .option('--dry-run', 'only list the records that would be lost')
+    .action((id: number, options: ClusterOptions & RemoveOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/brokers')).removeBroker(session, id, options))
+    )
+}

@@ -1,0 +1,52 @@
+import type { Command } from 'commander'
+import type { ResetOptions } from '@gregor/admin/groups'
+import type { ClusterOptions } from '../io/run.ts'
+import { clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
+
+export function addGroups(program: Command): void {
+  const groups = family(
+    program,
+    'groups',
+    'list, describe and delete consumer groups and share groups, reset their offsets'
+  )
+  clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
+    (options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/groups')).listGroups(session))
+  )
+  clusterCommand(groups, 'describe', 'show members, their partitions, and the lag in records and time')
+    .argument('<group...>')
+    .option('--history', "show who joined and left recently, and why (needs the coordinator's admin port)")
+    .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
+      onCluster(options, async (session) =>
+        options.history === true
+          ? (await import('@gregor/admin/groups')).describeHistories(session, ids)
+          : (await import('@gregor/admin/groups')).describeGroups(session, ids)
+      )
+    )
+  clusterCommand(groups, 'delete', 'delete groups without members, with their offsets')
+    .argument('<group...>')
+    .action((ids: readonly string[], options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/groups')).deleteGroups(session, ids))
+    )
+  clusterCommand(groups, 'reset-offsets', 'show new offsets for a group without members, and set them with --execute')
+    .argument('<group>')
+    .option('-t, --topic <topic[:0,1,..]>', 'a topic, or some of its partitions; may be given several times', collect)
+    .option('--all-topics', 'all topics for which the group has offsets')
+    .option('--to-earliest', 'to the first available record')
+    .option('--to-latest', 'to the end')
+    .option('--to-offset <offset>', 'to this offset, or the nearest available one', wholeNumber())
+    .option('--to-datetime <time>', 'to the first record at or after this time (ISO 8601; UTC without a zone)')
+    .option(
+      '--shift-by <count>',
+      'forward by this many offsets, or back if negative',
+      wholeNumber({ min: -Number.MAX_SAFE_INTEGER })
+    )
+    .option('--from-group <group>', 'to the offsets of another group; --all-topics takes all that it has')
+    .option('--share', 'if the group does not exist, make it a share group')
+    .option('--execute', 'set the offsets')
+    .action((group: string, options: ClusterOptions & ResetOptions) =>
+      onCluster(options, async (session) =>
+        (await import('@gregor/admin/groups')).resetOffsets(session, group, options)
+      )
+    )
+}

@@ -1,0 +1,87 @@
+import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
+import type { Report, Session } from '@gregor/admin'
+import { parseSpan, spanWords } from '@gregor/admin/format/span'
+import { duration } from '@gregor/admin/format/units'
+import type { ClusterOptions } from '../io/run.ts'
+
+/** A command that works on a cluster, with the options that all of these have. */
+export function clusterCommand(parent: Command, name: string, description: string, kind: CommandOptions = {}): Command {
+  const command = parent.command(name, kind).description(description)
+  return command
+    .addOption(
+      new Option('-b, --bootstrap <host:port,..>', 'brokers to connect to first; same as --bootstrap-server')
+        .default('127.0.0.1:9092')
+        .env('GREGOR_BOOTSTRAP')
+    )
+    .addOption(new Option('--bootstrap-server <host:port,..>', "as Kafka's own tools call it").hideHelp())
+    .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
+    .addOption(
+      new Option('--timeout <seconds>', 'timeout for the connection and for each response')
+        .default(10)
+        .argParser(wholeNumber({ min: 1, max: 3600 }))
+    )
+    .addOption(
+      new Option(
+        '--command-config <file>',
+        'settings of Kafka clients: security.protocol, sasl.jaas.config, ssl.truststore.location …'
+      ).env('GREGOR_COMMAND_CONFIG')
+    )
+    .option('--json', 'print one JSON document')
+}
+
+/** A group of commands; without a subcommand it prints its help. */
+export const family = (parent: Command, name: string, description: string): Command =>
+  parent.command(name).description(description)
+
+/** Runs a command on a cluster; `load` imports its code. */
+export async function onCluster(
+  options: ClusterOptions,
+  load: (session: Session) => Promise<Report | void>
+): Promise<void> {
+  const { runOnCluster } = await import('../io/run.ts')
+  process.exitCode = await runOnCluster(options, load)
+}
+
+/** Parses an option that is a whole number. */
+export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
+  return (text) => {
+    const value = Number(text)
+    if (/^-?\d+$/.test(text) && value >= min && value <= max) return value
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
+    throw new InvalidArgumentError(`Expected a whole number ${range}.`)
+  }
+}
+
+/** Parses an option that is a length of time, such as `30s`, into milliseconds. */
+export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
+  return (text) => {
+    const ms = parseSpan(text)
+    if (ms === undefined) throw new InvalidArgumentError(`Expected ${spanWords}.`)
+    if (ms < minMs) throw new InvalidArgumentError(`Expected at least ${duration(minMs)}.`)
+    if (ms > maxMs) throw new InvalidArgumentError(`Expected at most ${duration(maxMs)}.`)
+    return ms
+  }
+}
+
+/** Collects the values of an option that may be given several times. */
+export const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value]
+
+/** Parses `key=value`; the value may be empty and may contain equals signs. */
+export function collectPair(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const equals = text.indexOf('=')
+  if (equals < 1) throw new InvalidArgumentError('Expected key=value.')
+  return { ...before, [text.slice(0, equals)]: text.slice(equals + 1) }
+}
+
+/** Collects headers, whose keys may repeat. */
+export function collectHeader(
+  text: string,
+  before: readonly (readonly [string, string])[] = []
+): readonly (readonly [string, string])[] {
+  const equals = text.indexOf('=')
+  if (equals < 1) throw new InvalidArgumentError('Expected key=value.')
+  return [...before, [text.slice(0, equals), text.slice(equals + 1)]]
+}
+
+/** Replaces `\t` by a tab, which is hard to type in a shell. */
+export const unescaped = (text: string): string => text.replaceAll(String.raw`\t`, '\t')

@@ -1,0 +1,67 @@
+import type { Command } from 'commander'
+import type { AlterTopicOptions, CreateTopicOptions, TrimTopicOptions } from '@gregor/admin/topics'
+import type { ClusterOptions } from '../io/run.ts'
+import { addUndelete } from './restore.ts'
+import { clusterCommand, collect, collectPair, family, onCluster, wholeNumber } from './shared.ts'
+
+export function addTopics(program: Command): void {
+  const topics = family(program, 'topics', 'list, describe, create, alter, trim, delete and undelete topics')
+  clusterCommand(topics, 'list', 'list topics, their partitions, and how many of these lack replicas or a leader')
+    .option('--internal', 'include internal topics')
+    .action((options: ClusterOptions & { readonly internal?: true }) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/topics/list.ts')).listTopics(session, { internal: options.internal === true })
+      )
+    )
+  clusterCommand(
+    topics,
+    'describe',
+    'show leader, replicas, ISR and ELR of each partition, the configs that are set, and what a tiered topic has in the bucket'
+  )
+    .argument('<topic...>')
+    .action((names: readonly string[], options: ClusterOptions) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/topics/describe.ts')).describeTopics(session, names)
+      )
+    )
+  clusterCommand(topics, 'create', 'create a topic, and wait for its leaders')
+    .argument('<topic>')
+    .option(
+      '-p, --partitions <count>',
+      'number of partitions; default: num.partitions of the cluster',
+      wholeNumber({ min: 1, max: 1e6 })
+    )
+    .option(
+      '-r, --replication-factor <count>',
+      'number of replicas; default: default.replication.factor of the cluster',
+      wholeNumber({ min: 1, max: 1000 })
+    )
+    .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
+    .option('--dry-run', 'only check whether the topic could be created')
+    .action((name: string, options: ClusterOptions & CreateTopicOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/topics')).createTopic(session, name, options))
+    )
+  clusterCommand(topics, 'alter', 'add partitions, set and remove configs')
+    .argument('<topic>')
+    .option('-p, --partitions <count>', 'new number of partitions', wholeNumber({ min: 1, max: 1e6 }))
+    .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
+    .option('--delete-config <key>', 'remove a config; may be given several times', collect)
+    .action((name: string, options: ClusterOptions & AlterTopicOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/topics')).alterTopic(session, name, options))
+    )
+  clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')
+    .argument('<topic>')
+    .requiredOption('--before <offset|latest>', 'first offset to keep; latest = delete all current records', placeInLog)
+    .option('--partition <number>', 'only this partition', wholeNumber())
+    .action((name: string, options: ClusterOptions & TrimTopicOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/topics')).trimTopic(session, name, options))
+    )
+  clusterCommand(topics, 'delete', 'delete topics with all their records')
+    .argument('<topic...>')
+    .action((names: readonly string[], options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('@gregor/admin/topics')).deleteTopics(session, names))
+    )
+  addUndelete(topics)
+}
+
+const placeInLog = (text: string): number | 'latest' => (text === 'latest' ? text : wholeNumber()(text))

@@ -1,0 +1,30 @@
+import { expect, test } from '@jest/globals'
+import type { Delivery } from '../../../../../clients/client/src/share/deliveries.ts'
+import { jobVariables } from '../../../src/commands/queue/job-variables.ts'
+
+const place = { topic: 'jobs', partition: 1, offset: 17, timestamp: 99, deliveryCount: 2, lock: 1, lockMs: 1 }
+const variablesOf = (record: Partial<Delivery>) =>
+  jobVariables('mail', { ...place, key: null, value: null, headers: [], ...record })
+
+test('a command is told where its job is, its try, its key and its headers', () => {
+  expect(variablesOf({ key: Buffer.from('anna'), headers: [{ key: 'trace-id', value: Buffer.from('x') }] })).toEqual({
+    GREGOR_GROUP: 'mail',
+    GREGOR_TOPIC: 'jobs',
+    GREGOR_PARTITION: '1',
+    GREGOR_OFFSET: '17',
+    GREGOR_TIMESTAMP: '99',
+    GREGOR_TRY: '2',
+    GREGOR_KEY: 'anna',
+    GREGOR_HEADERS: '[{"key":"trace-id","value":"x"}]',
+    GREGOR_HEADER_TRACE_ID: 'x'
+  })
+})
+
+test('no record makes variables that a system would refuse', () => {
+  const zero = Buffer.from([0, 1])
+  const binary = variablesOf({ key: zero, headers: [{ key: 'a=\0', value: zero }] })
+  expect(binary['GREGOR_KEY_BASE64']).toBe('AAE=')
+  expect(Object.entries(binary).flat().join()).not.toContain('\0')
+  const large = Buffer.alloc(200_000, 'a')
+  expect(JSON.stringify(variablesOf({ key: large, headers: [{ key: 'a', value: large }] })).length).toBeLessThan(1000)
+})

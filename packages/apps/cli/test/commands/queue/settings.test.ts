@@ -1,0 +1,58 @@
+import { expect, test } from '@jest/globals'
+import type { Settings } from '../../../../../clients/admin/src/queues/queue.ts'
+import { changesOf } from '../../../src/commands/queue/settings.ts'
+
+const defaults = {
+  'share.auto.offset.reset': 'latest',
+  'share.assignment': 'simple',
+  'share.delivery.count.limit': '5',
+  'share.release.backoff.mode': 'none',
+  'share.release.backoff.max.ms': '60000',
+  'share.topic.priority': '',
+  'errors.deadletterqueue.topic.name': '',
+  'errors.deadletterqueue.copy.record.enable': 'false'
+}
+
+function settings(
+  own: Readonly<Record<string, string>> = {},
+  known: Readonly<Record<string, string>> = defaults
+): Settings {
+  return new Map(
+    Object.entries({ ...known, ...own }).map(([name, value]) => [
+      name,
+      { name, value, source: name in own ? 'group' : 'default', readOnly: false, sensitive: false }
+    ])
+  )
+}
+
+test('a new queue begins at the oldest job, pauses between tries, and keeps copies of dead letters', () => {
+  expect(changesOf(settings(), { tries: 3 }, 'dlq.jobs')).toEqual({
+    'share.auto.offset.reset': 'earliest',
+    'share.assignment': 'all',
+    'share.delivery.count.limit': '3',
+    'share.release.backoff.mode': 'exponential',
+    'errors.deadletterqueue.topic.name': 'dlq.jobs',
+    'errors.deadletterqueue.copy.record.enable': 'true'
+  })
+})
+
+test('a second run changes only what is named, and keeps what was turned off', () => {
+  const first = changesOf(settings(), { tries: 3, deadLetters: false, backoffMode: 'none' }, 'dlq.jobs')
+  expect(changesOf(settings(first), { tries: 3 }, 'dlq.jobs')).toEqual({})
+  expect(changesOf(settings(first), { priority: ['urgent', 'normal'] }, 'dlq.jobs')).toEqual({
+    'share.topic.priority': 'urgent,normal'
+  })
+})
+
+test('a broker is given no config that it does not know, unless the user names it', () => {
+  expect(changesOf(settings({}, { 'share.auto.offset.reset': 'latest' }), {}, 'dlq.jobs')).toEqual({
+    'share.auto.offset.reset': 'earliest'
+  })
+})
+
+test('a pause that would have no effect is refused', () => {
+  expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoff: 500 }, '')).toThrow(
+    'add --backoff-mode'
+  )
+  expect(() => changesOf(settings(), { backoff: 120_000 }, '')).toThrow('raise that with --backoff-max')
+})

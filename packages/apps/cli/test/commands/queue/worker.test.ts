@@ -1,0 +1,202 @@
+import { describe, expect, test } from '@jest/globals'
+import { pause } from '@gregor/http'
+import { ManualTime } from '../../../../../../test/support/manual-time.ts'
+import type { Delivery, Outcome } from '../../../../../clients/client/src/share/deliveries.ts'
+import type { Ending } from '../../../src/commands/queue/program.ts'
+import { Worker, type WorkerOptions, type WorkerParts } from '../../../src/commands/queue/worker.ts'
+
+interface Job {
+  readonly ms: number
+  readonly ending?: Ending
+  readonly key?: string
+}
+
+const lockMs = 3000
+const exit = (status: number): Ending => ({ kind: 'exit', status })
+
+/** A worker on a queue that delivers each job once, in time that passes only by `pass`. */
+function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
+  const time = new ManualTime()
+  const stop = new AbortController()
+  const queue = {
+    taken: 0,
+    said: [] as string[],
+    remarks: [] as string[],
+    seesAll: true,
+    isEmpty: false,
+    failure: undefined as Error | undefined,
+    outcomeOf: (): Outcome => ({ status: 'done', lockMs }),
+    end: undefined as string | undefined
+  }
+  const parts: WorkerParts = {
+    group: 'jobs',
+    topics: ['jobs'],
+    priority: [],
+    ordersByKey: true,
+    consumer: {
+      get seesAll() {
+        return queue.seesAll
+      },
+      async take({ recordsMax, waitMs }) {
+        if (queue.taken === jobs.length) await pause(time, waitMs)
+        if (queue.failure !== undefined) throw queue.failure
+        return jobs.slice(queue.taken, queue.taken + recordsMax).map(({ key }) => delivery(queue.taken++, key))
+      },
+      async acknowledge(lock, verdict) {
+        queue.said.push(`${verdict} ${lock}`)
+        return queue.outcomeOf()
+      }
+    },
+    program: {
+      name: 'job.sh',
+      async run({ variables }) {
+        const { ms, ending = exit(0) } = jobs[Number(variables['GREGOR_OFFSET'])]!
+        await pause(time, ms)
+        return ending
+      }
+    },
+    isEmpty: async () => queue.isEmpty
+  }
+  const session = {
+    clock: time,
+    pause: (delayMs: number, until = stop.signal) => pause(time, delayMs, until),
+    remark: (line: string) => void queue.remarks.push(line),
+    stopping: stop.signal
+  }
+  const worker = new Worker(session, parts, { concurrency: 1, ...options })
+  worker.run().then(
+    () => (queue.end = 'ended'),
+    (error: Error) => (queue.end = error.message)
+  )
+  const pass = async (ms: number): Promise<void> => {
+    for (let passedMs = 0; passedMs <= ms; passedMs += 100) {
+      if (passedMs > 0) time.advance(100)
+      await new Promise((resolve) => setImmediate(resolve))
+    }
+  }
+  return { worker, queue, stop, pass }
+}
+
+const delivery = (offset: number, key?: string): Delivery => ({
+  topic: 'jobs',
+  partition: 0,
+  offset,
+  timestamp: 0,
+  key: key === undefined ? null : Buffer.from(key),
+  value: null,
+  headers: [],
+  deliveryCount: 1,
+  lock: offset,
+  lockMs
+})
+
+describe('a worker', () => {
+  test('runs jobs of one key one after the other, even when the broker delivers them together', async () => {
+    const jobs = [
+      { ms: 500, key: 'a' },
+      { ms: 100, key: 'a' },
+      { ms: 200, key: 'b' }
+    ]
+    const { queue, pass } = working(jobs, { concurrency: 3, count: 3 })
+    await pass(700)
+    expect(queue.said).toEqual(['accept 2', 'accept 0', 'accept 1'])
+  })
+
+  test('accepts at 0, rejects at 65, and releases at any other end', async () => {
+    const endings: Ending[] = [
+      exit(0),
+      exit(65),
+      exit(1),
+      { kind: 'signal', signal: 'SIGSEGV' },
+      { kind: 'time-limit' }
+    ]
+    const { worker, queue, pass } = working(
+      endings.map((ending) => ({ ms: 100, ending })),
+      { count: 5 }
+    )
+    await pass(500)
+    expect(queue.said).toEqual(['accept 0', 'reject 1', 'release 2', 'release 3', 'release 4'])
+    expect(queue.remarks[3]).toBe('jobs-0@3, try 1: released after 100 ms (ended by SIGSEGV)')
+    expect(worker.tally).toEqual({ accepted: 1, rejected: 1, released: 3, unconfirmed: 0 })
+    expect(queue.end).toBe('ended')
+  })
+
+  test('takes no job that it cannot begin, and a slow one holds up no other', async () => {
+    const { queue, pass } = working([{ ms: 900 }, ...Array.from({ length: 9 }, () => ({ ms: 200 }))], {
+      concurrency: 2,
+      count: 4
+    })
+    await pass(100)
+    expect(queue.taken).toBe(2)
+    await pass(1000)
+    expect(queue).toMatchObject({ taken: 4, said: ['accept 1', 'accept 2', 'accept 3', 'accept 0'], end: 'ended' })
+  })
+
+  test('finishes what runs when it is stopped, and renews the lock until then', async () => {
+    const { queue, stop, pass } = working([{ ms: 3500 }, { ms: 100 }])
+    await pass(500)
+    stop.abort()
+    await pass(2900)
+    expect(queue.end).toBeUndefined()
+    await pass(100)
+    expect(queue).toMatchObject({ taken: 1, said: ['renew 0', 'renew 0', 'renew 0', 'accept 0'], end: 'ended' })
+  })
+
+  test('tells of a lost lock, and does not count the job as done', async () => {
+    const { worker, queue, pass } = working([{ ms: 3500 }], { quiet: true })
+    queue.outcomeOf = () => ({ status: 'lost', why: 'the leader has changed' })
+    await pass(3500)
+    expect(queue.said).toEqual(['renew 0', 'accept 0'])
+    expect(queue.remarks).toEqual([
+      expect.stringContaining('its lock was not renewed'),
+      'jobs-0@0, try 1: ended after 3.5 s, but could not be accepted and may be delivered again: the leader has changed'
+    ])
+    expect(worker.tally).toMatchObject({ accepted: 0, unconfirmed: 1 })
+  })
+
+  test.each<Ending>([{ kind: 'not-started', why: 'spawn EAGAIN' }, exit(127), exit(126)])(
+    'ends at once when its command does not run: %j',
+    async (ending) => {
+      const { queue, pass } = working([
+        { ms: 100, ending },
+        { ms: 100, ending }
+      ])
+      await pass(500)
+      expect(queue).toMatchObject({ taken: 1, said: ['release 0'], end: expect.stringContaining('job.sh cannot run') })
+    }
+  )
+
+  test('goes on after status 127 if the command has run before', async () => {
+    const { queue, pass } = working([{ ms: 100 }, { ms: 100, ending: exit(127) }, { ms: 100 }])
+    await pass(500)
+    expect(queue).toMatchObject({ said: ['accept 0', 'release 1', 'accept 2'], end: undefined })
+  })
+
+  test('acknowledges what runs before it fails', async () => {
+    const { queue, pass } = working([{ ms: 900 }], { concurrency: 2 })
+    await pass(100)
+    queue.failure = new Error('no right')
+    await pass(900)
+    expect(queue).toMatchObject({ said: ['accept 0'], end: 'no right' })
+  })
+
+  test('is idle only from the end of its last job, and only while it reaches its partitions', async () => {
+    const { queue, pass } = working([{ ms: 2000 }], { untilIdle: 1000, concurrency: 2 })
+    await pass(2600)
+    queue.seesAll = false
+    await pass(3000)
+    expect(queue.end).toBeUndefined()
+    queue.seesAll = true
+    await pass(1600)
+    expect(queue.end).toBe('ended')
+  })
+
+  test('waits for an empty queue, however long no job comes', async () => {
+    const { queue, pass } = working([], { untilEmpty: true })
+    await pass(3000)
+    expect(queue.end).toBeUndefined()
+    queue.isEmpty = true
+    await pass(500)
+    expect(queue.end).toBe('ended')
+  })
+})

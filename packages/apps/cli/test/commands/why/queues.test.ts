@@ -1,0 +1,139 @@
+import { describe, expect, test } from '@jest/globals'
+import type { TopicId, PartitionIndex } from '@gregor/base'
+import type { RecordStatus } from '@gregor/share'
+import { type QueueFacts, queueFindings } from '../../../../../clients/admin/src/why/queue-facts.ts'
+import type { LeaderReport } from '../../../../../clients/admin/src/why/share-reports.ts'
+import { judgeRecord, type RecordFacts } from '../../../src/commands/why/why-record.ts'
+
+const place = { topic: 'jobs', partition: 0 }
+const lag = { ...place, startOffset: 10, endOffset: 30, lag: 20, lagSeconds: 60 }
+
+const report = (status: RecordStatus, more: Partial<LeaderReport> = {}, deliveryCount = 2): LeaderReport => ({
+  topic: 'jobs',
+  partition: 0 as PartitionIndex,
+  groupId: 'mail',
+  topicId: 'id' as TopicId,
+  leader: 1,
+  atMs: 60_000,
+  startOffset: 10,
+  readyOffset: 12,
+  endOffset: 30,
+  sessions: 1,
+  counts: { acquired: 2, available: 0, scheduled: 0, backoff: 0, blocked: 0, archiving: 0 },
+  stall: undefined,
+  problem: undefined,
+  deliveryLimit: 3,
+  deadLetterTopic: 'dlq.mail',
+  record: { ...status, offset: 17, deliveryCount },
+  ...more
+})
+
+function said(queue: Partial<RecordFacts['queue']>, more: Partial<RecordFacts> = {}): string {
+  const { status, details } = judgeRecord({
+    question: { ...place, group: 'mail', offset: 17 },
+    queue: { partitions: [lag], reports: { partitions: [], missing: [] }, offsetReset: 'earliest', ...queue },
+    logStart: 0,
+    logEnd: 30,
+    death: undefined,
+    ...more
+  })
+  return [status, ...details].join('\n')
+}
+
+const from = (one: LeaderReport) => ({ reports: { partitions: [one], missing: [] } })
+
+describe('a record of a queue', () => {
+  const holder = { memberId: 'm1', clientId: 'mailer', host: '/10.0.0.7' }
+  const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
+
+  test('that is held: who has it, since when, which try, and what happens next', () => {
+    expect(said(from(report(acquired)))).toBe(`a worker has it
+Member m1 (mailer at 10.0.0.7) has had it for 12.0 s, since 1970-01-01T00:00:48.000Z.
+This is try 2 of 3. The lock ends in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
+If this try fails, the record is delivered again.`)
+    expect(said(from(report(acquired, {}, 3)))).toContain('the record goes to dlq.mail')
+    expect(said(from(report(acquired, { deadLetterTopic: undefined }, 3)))).toContain('the record is dropped')
+  })
+
+  test.each<[RecordStatus, string]>([
+    [{ state: 'scheduled', untilMs: 180_000 }, 'deliver-at lets it out in 2 min 0 s'],
+    [{ state: 'backoff', untilMs: 64_000 }, 'The pause before try 3 of 3 ends in 4.0 s'],
+    [{ state: 'blocked', byOffset: 11 }, '`gregor why jobs-0@11 --group mail`'],
+    [{ state: 'unread' }, 'The workers have come to offset 12.'],
+    [{ state: 'archiving', problem: 'no leader' }, 'It has not arrived: no leader'],
+    [{ state: 'done' }, 'It is not delivered again.']
+  ])('that is %j', (status, words) => {
+    expect(said(from(report(status)))).toContain(words)
+  })
+
+  test('outside of the log', () => {
+    expect(said({}, { logEnd: 17 })).toContain('there is no such record yet')
+    expect(said({}, { logStart: 18 })).toContain('it is deleted')
+  })
+
+  test('before the start of a group that began at the end may have been skipped', () => {
+    const partitions = [{ ...lag, startOffset: 20 }]
+    expect(said({ partitions })).not.toContain('skipped')
+    expect(said({ partitions, offsetReset: 'latest' })).toContain('reset-offsets mail --topic jobs:0 --to-offset 17')
+    expect(said({ partitions: [], offsetReset: 'latest' })).toContain('Its first worker will skip this record')
+  })
+
+  test('is said to be with nobody only if the leader was asked', () => {
+    expect(said({})).toContain('No worker has it')
+    expect(said({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker has it')
+  })
+})
+
+describe('a queue', () => {
+  const member = {
+    id: 'm1',
+    clientId: '',
+    host: '',
+    instanceId: null,
+    assignment: [{ topic: 'jobs', partitions: [0] }]
+  }
+  const state = { id: 'mail', state: 'Stable', type: 'share', protocol: 'simple', members: [member] } as const
+  const findings = (facts: Partial<QueueFacts>) =>
+    queueFindings({
+      state,
+      partitions: [lag],
+      reports: { partitions: [], missing: [] },
+      offsetReset: 'earliest',
+      deadLetterTopic: undefined,
+      deadLetterFault: undefined,
+      retentionMs: new Map([['jobs', 100_000]]),
+      ...facts
+    }).map(({ level, what }) => `${level}: ${what}`)
+
+  test('with workers and a lag is in order', () => {
+    expect(findings(from(report({ state: 'unread' })))).toEqual([])
+  })
+
+  test('without workers is worth a remark only while records wait', () => {
+    const empty = { ...state, members: [] }
+    expect(findings({ state: empty })).toEqual(['remark: group mail has no worker for 20 records'])
+    expect(findings({ state: empty, partitions: [{ ...lag, lag: 0 }] })).toEqual([])
+  })
+
+  test('has a worker where a member without an assignment fetches, as for workers over HTTP', () => {
+    const unassigned = { ...state, members: [{ ...member, assignment: [] }] }
+    expect(findings({ state: unassigned, ...from(report({ state: 'unread' })) })).toEqual([])
+    expect(findings({ state: unassigned })).toEqual(['remark: group mail has no worker for 20 records in jobs-0'])
+  })
+
+  test('whose oldest record nears retention has a problem', () => {
+    expect(findings({ partitions: [{ ...lag, lagSeconds: 85 }] })).toEqual([
+      expect.stringMatching(/^problem: group mail may lose records of jobs/)
+    ])
+  })
+
+  test.each<[Partial<LeaderReport>, RegExp]>([
+    [{ stall: 'locks' }, /^remark: .* its workers hold 2 records/],
+    [{ stall: 'waiting-records' }, /^problem: .* wait for their time/],
+    [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
+    [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
+    [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]
+  ])('whose leader says %j', (more, finding) => {
+    expect(findings(from(report({ state: 'unread' }, more)))).toEqual([expect.stringMatching(finding)])
+  })
+})

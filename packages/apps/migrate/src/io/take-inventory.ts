@@ -1,0 +1,155 @@
+import { join } from 'node:path'
+import { groupBy } from '@gregor/base'
+import { coordinatorPartition } from '@gregor/kafka-api'
+import { groupRecordCodec, shareStateCodec, transactionRecordCodec } from '@gregor/coordinator'
+import { LOG_SUFFIX, offsetFileName } from '@gregor/log'
+import { internalTopics, type MetadataImage } from '@gregor/metadata'
+import { lastOffsetOf, prepareZstd, Reader } from '@gregor/protocol'
+import { compareMetadata, metadataInventory } from '../check/compare-metadata.ts'
+import { EntryReplay, type SkippedRecord } from '../check/entry-replay.ts'
+import { type Entry, type Inventory, type LogInventory, logName } from '../check/inventory.ts'
+import { coordinatorTopics, kafkaPartitionOf } from '../check/kafka-keys.ts'
+import { type Findings, someOf } from '../findings.ts'
+import type { FoundLog, KafkaState } from '../plan/found.ts'
+import { offsetsOf } from '../plan/plan-files.ts'
+import { listFiles } from './read-log-dir.ts'
+import type { FoundNode } from './read-node.ts'
+import { retryIfDeleted, scanFile } from './scan-file.ts'
+
+const STREAMS_TYPES = { first: 17, last: 23 }
+/** Kafka 4.0's caches of topic metadata, which later versions ignore too. */
+const OBSOLETE_TYPES = new Set([4, 9])
+
+/** Lists what Kafka's files hold. Whatever the coordinators would not read, or not find, is an obstacle. */
+export async function takeInventory(
+  found: FoundNode,
+  options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
+): Promise<Inventory> {
+  const { nodeId, imported, findings } = options
+  await prepareZstd()
+  const logs: LogInventory[] = []
+  const skipped: (SkippedRecord & { readonly log: FoundLog })[] = []
+  const stranded: string[] = []
+  for (const { path, log } of found.dirs.flatMap((dir) => dir.logs.map((each) => ({ path: dir.path, log: each })))) {
+    const { topic, topicId = '', partition } = log
+    const partitions = found.image.topics.get(topicId)?.partitions ?? []
+    const state = partitions[partition]
+    if (state?.replicas.includes(nodeId) !== true) continue
+    const read = await retryIfDeleted(found.state, () => readLog(join(path, log.name), log, found.state))
+    if (read.damage !== undefined) {
+      findings.obstacle(`${read.damage}. Restore the file, or let Kafka copy this replica from another broker`)
+    }
+    for (const record of read.skipped) skipped.push({ ...record, log })
+    // After partitions were added to an internal topic, Kafka looks for older keys in the wrong partition.
+    const byPlace = groupBy(read.entries, ({ owner }) => kafkaPartitionOf(owner, partitions.length) === partition)
+    for (const { owner } of byPlace.get(false) ?? []) stranded.push(owner)
+    const { endOffset } = read
+    logs.push({
+      topic,
+      topicId,
+      partition,
+      leaderEpoch: state.leaderEpoch,
+      committedOffset: state.replicas.length === 1 ? endOffset : Math.min(log.highWatermark, endOffset),
+      endOffset,
+      wasLeader: state.lastLeader === nodeId,
+      entries: byPlace.get(true) ?? []
+    })
+  }
+  if (stranded.length > 0) {
+    findings.note(
+      `The state of ${someOf([...new Set(stranded)])} is in partitions in which Kafka does not look for it, probably because an internal topic got more partitions. It is not checked`
+    )
+  }
+  reportSkipped(skipped, findings)
+  const inventory = { ...metadataInventory(found.image), logs }
+  checkImported(inventory, imported, findings)
+  return inventory
+}
+
+interface ReadLog {
+  readonly endOffset: number
+  readonly entries: readonly Entry[]
+  readonly skipped: readonly SkippedRecord[]
+  readonly damage: string | undefined
+}
+
+/** Reads all of a coordinator's log. Of other logs it reads only what Kafka had not flushed when it was killed. */
+async function readLog(folder: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
+  const { topic, recoveryPoint, logStartOffset = 0 } = log
+  const replay = coordinatorTopics.includes(topic) ? new EntryReplay(topic, decoderOf(topic)) : undefined
+  if (replay === undefined && log.endOffset !== undefined)
+    return { endOffset: log.endOffset, entries: [], skipped: [], damage: undefined }
+  const bases = offsetsOf({ files: await listFiles(folder) }, LOG_SUFFIX)
+  let endOffset = 0
+  let damage: string | undefined
+  for (const [index, base] of bases.entries()) {
+    const isFlushed = state === 'stopped' || (bases[index + 1] ?? Infinity) <= recoveryPoint
+    if (replay === undefined && isFlushed) continue
+    const path = join(folder, offsetFileName(base, LOG_SUFFIX))
+    endOffset = base
+    const tornAt = await scanFile(path, 0, (buffer, at) => {
+      replay?.batch(buffer, at, logStartOffset)
+      endOffset = lastOffsetOf(buffer, at) + 1
+    })
+    if (tornAt === undefined) continue
+    if (isFlushed) damage = `${path} has no valid batch at byte ${tornAt}`
+    break
+  }
+  return { endOffset, entries: [], skipped: [], ...replay?.finish(), damage }
+}
+
+function decoderOf(topic: string): (key: Buffer, value: Buffer | null) => unknown {
+  const codec =
+    topic === internalTopics.consumerOffsets
+      ? groupRecordCodec
+      : topic === internalTopics.transactionState
+        ? transactionRecordCodec
+        : shareStateCodec
+  return (key, value) => codec.decode(key, value)
+}
+
+/** Each key begins with its type, and then the id of its group or transaction. */
+function ownerOf(key: Buffer): string {
+  try {
+    return new Reader(key, { start: 2 }).string()
+  } catch {
+    return `the key ${key.toString('hex')}`
+  }
+}
+
+function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundLog })[], findings: Findings): void {
+  const reasonOf = ({ log, key, problem }: (typeof records)[number]): string => {
+    if (problem !== undefined) return 'unreadable'
+    const type = log.topic === internalTopics.consumerOffsets ? key.readInt16BE() : -1
+    if (type >= STREAMS_TYPES.first && type <= STREAMS_TYPES.last) return 'streams'
+    return OBSOLETE_TYPES.has(type) ? 'obsolete' : 'unknown'
+  }
+  for (const [reason, some] of groupBy(records, reasonOf)) {
+    const owners = someOf([...new Set(some.map(({ key }) => ownerOf(key)))])
+    const { log, offset, key, problem } = some[0]!
+    const first = `The first is at offset ${offset} of ${log.name}`
+    if (reason === 'streams') findings.note(`Of the streams groups ${owners}, only the offsets are taken over`)
+    // Kafka skips the types of later versions too, for example after a downgrade.
+    if (reason === 'unknown')
+      findings.note(
+        `Records of ${owners} have a type that Kafka 4.4 does not know, and are ignored. ${first}, type ${key.readInt16BE()}`
+      )
+    if (reason === 'unreadable') {
+      findings.obstacle(
+        `Gregor cannot read records of ${owners}. ${first} (${problem}). Delete that group or offset in Kafka, or use a newer version of Gregor`
+      )
+    }
+  }
+}
+
+/** Finds before the outage what would fail the check of the first start, as far as the metadata shows it. */
+function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
+  const misplaced = inventory.logs.flatMap((log) =>
+    [...new Set(log.entries.map(({ owner }) => owner))]
+      .filter((key) => coordinatorPartition(imported, { topic: log.topic, key })?.index !== log.partition)
+      .map((key) => `Gregor would not look for ${key} in ${logName(log)}`)
+  )
+  const mismatches = [...compareMetadata(inventory, imported).mismatches, ...misplaced]
+  if (mismatches.length > 0)
+    findings.obstacle(`The converted metadata does not match Kafka's, which is a bug in Gregor: ${someOf(mismatches)}`)
+}

@@ -1,0 +1,124 @@
+import { once } from 'node:events'
+import type { Logger } from '@gregor/base'
+import { LogLimiter } from '@gregor/kafka-api'
+import { AdminHttp } from '../io/admin-http.ts'
+import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
+import { onHangup } from '../io/hangup.ts'
+import { nodeClock, nodeScheduler } from '../io/node-ports.ts'
+import { notifySystemdReady } from '../io/notify-systemd.ts'
+import { openFilesLimit } from '../io/open-files-limit.ts'
+import { explained, openLog } from '../io/open-log.ts'
+import { readConfigOr } from '../io/read-config.ts'
+import { startAdmin } from '../io/start-admin.ts'
+import { adviseNode } from '../node-advice.ts'
+import { type AdminAnswer, refusal } from '../node/admin-answers.ts'
+import { endpointText } from '../node/listen-problem.ts'
+import { httpConnectionsMax } from '../node/plan-descriptors.ts'
+import { hostAnswer } from './host-answers.ts'
+import { changeProblem, type HostConfig } from './host-config.ts'
+import { startProcess } from './io/start-process.ts'
+import { Supervisor } from './supervisor.ts'
+
+/**
+ * Several brokers of one file, each in a process of its own, until SIGTERM or SIGINT. SIGHUP reads the file again and restarts one
+ * after the other. Returns the exit code.
+ */
+export async function runHost(file: string, host: HostConfig): Promise<number> {
+  avoidNodeAbort()
+  const { logger, output } = await openLog({ fields: {}, prefix: 'host | ' })
+  warn(host, logger)
+  adviseNode(logger)
+  let failed = false
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
+  const answer = (url: string): Promise<AdminAnswer> => hostAnswer(supervisor.brokers, url)
+  const supervisor = new Supervisor(
+    {
+      startProcess: (config) => startProcess(file, config, answer),
+      clock: nodeClock,
+      scheduler: nodeScheduler,
+      logger
+    },
+    () => {
+      failed = true
+      stop.abort()
+    }
+  )
+  /** What a restart would disturb. */
+  let busy: string | undefined = 'are starting'
+  onHangup({
+    closed: () => stop.abort(),
+    reload: () => {
+      if (busy !== undefined) {
+        logger.warn({}, `SIGHUP: the brokers ${busy}. Send it again afterwards`)
+        return
+      }
+      busy = 'restart already'
+      void change({ file, host, supervisor, logger }).finally(() => (busy = undefined))
+    }
+  })
+
+  const log = new LogLimiter(logger, nodeClock)
+  const admin = adminServerOf(host, supervisor, log)
+  try {
+    // Each broker says that the admin port is there.
+    await startAdmin(admin, { ...host.file, admin: host.file.admin && { ...host.file.admin, asked: true } }, log)
+  } catch (error) {
+    admin.close()
+    logger.error({}, `cannot start: ${explained(error)}`)
+    await output.close()
+    return 1
+  }
+  void supervisor.start(host).then((serve) => {
+    if (!serve) return
+    busy = undefined
+    logger.info({}, `all ${host.processes.length} brokers of this host serve clients`)
+    notifySystemdReady(logger)
+  })
+  if (!stop.signal.aborted) await once(stop.signal, 'abort')
+  await supervisor.stop()
+  admin.close()
+  logger.info({}, 'all brokers have stopped')
+  await output.close()
+  return failed ? 1 : 0
+}
+
+function warn({ warnings }: HostConfig, logger: Logger): void {
+  for (const warning of warnings) logger.warn({}, warning)
+}
+
+/** Metrics and health are one page for all brokers. Other connections go to the first broker that serves. */
+function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
+  return new AdminHttp({
+    answer: (url) => hostAnswer(supervisor.brokers, url),
+    handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
+    serve: async () =>
+      refusal(503, 'No broker of this host serves yet: /readyz says why. Try again, or ask another host.'),
+    clientPorts: [],
+    connectionsMax: httpConnectionsMax(openFilesLimit()),
+    kafkaAddresses: processes.flatMap(({ config }) => config.advertised.map(endpointText)),
+    log
+  })
+}
+
+/** Reads the file again, and restarts the brokers with it unless that cannot work. */
+async function change(options: {
+  readonly file: string
+  /** As at the start. */
+  readonly host: HostConfig
+  readonly supervisor: Supervisor
+  readonly logger: Logger
+}): Promise<void> {
+  const { file, host, supervisor, logger } = options
+  const refuse = (problem: string): void => logger.error({}, `SIGHUP: all brokers go on as they are. ${problem}`)
+  const next = readConfigOr(file, refuse)
+  if (next === undefined) return
+  const problem = changeProblem({ file: host.file, processes: supervisor.brokers.map(({ config }) => config) }, next)
+  if (problem !== undefined) {
+    refuse(`With the changed file ${problem}: stop and start the whole host for that`)
+    return
+  }
+  warn(next, logger)
+  logger.info({}, 'SIGHUP: the brokers restart one after the other')
+  if (await supervisor.change(next)) logger.info({}, 'all brokers have restarted')
+}

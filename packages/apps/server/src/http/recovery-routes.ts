@@ -1,0 +1,96 @@
+import { deletedPath, restorePath, undeletePath } from '@gregor/admin/recovery'
+import { ControllerUnavailableError } from '@gregor/controller'
+import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import type { RecoveredTopic, RecoveryOptions } from '@gregor/tier'
+import type { NodeTier } from '../node/node-tier.ts'
+import type { Wiring } from './wiring.ts'
+
+type Recovery = NodeTier['recovery']
+
+export const routes = (wiring: Wiring): readonly Route[] => [
+  {
+    method: 'GET',
+    path: deletedPath,
+    doc: 'The deleted topics that can come back from the bucket.',
+    right: 'Describe on each topic',
+    handle: (request) => {
+      const deleted = recoveryOf(wiring, request).deletedTopics()
+      return json({ topics: deleted.filter(({ name }) => request.caller.may(rights.topic.describe, name)) })
+    }
+  },
+  {
+    method: 'POST',
+    path: undeletePath,
+    doc: 'Brings the deleted `?topic=NAME` back, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
+    right: 'Create on the topic or the cluster',
+    handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
+  },
+  {
+    method: 'POST',
+    path: restorePath,
+    doc: 'Restores the topics of a lost cluster `?from=BUCKET`, as `gregor restore` does. Also takes `topic`, `dry-run`, `accept-loss` and `force`.',
+    right: 'Alter and Create on the cluster',
+    handle: async (request) => json(await restore(request, recoveryOf(wiring, request)).catch(explain))
+  }
+]
+
+function recoveryOf(wiring: Wiring, { query, node }: HttpRequest): Recovery {
+  const { clusterId } = node.metadata.image
+  if ((query.get('cluster') ?? clusterId) !== clusterId)
+    throw new HttpError(421, 'This broker belongs to another cluster.')
+  const { tier } = wiring.running()
+  if (tier !== undefined) return tier.recovery
+  throw new HttpError(
+    409,
+    'This broker has no bucket, and only tiered topics can come back. It needs remote.log.storage.system.enable=true, gregor.tier.bucket and gregor.tier.endpoint.'
+  )
+}
+
+async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Promise<RecoveredTopic> {
+  const wanted = query.get('topic')
+  if (wanted === null) throw new HttpError(400, `The topic is missing: ${undeletePath}?topic=NAME`)
+  const options = optionsOf(query)
+  const deleted = recovery.deletedTopics().find(({ name, topicId }) => name === wanted || topicId === wanted)
+  const name = deleted?.name ?? wanted
+  if (!caller.may(rights.cluster.create)) caller.require(rights.topic.create, name)
+  const topic = deleted && (await recovery.undelete(deleted, options))
+  if (topic === undefined) {
+    throw new HttpError(
+      404,
+      `No deleted topic ${wanted} can come back. Only tiered topics can, within gregor.tier.undelete.ms; \`gregor topics undelete\` lists them.`
+    )
+  }
+  if (topic.outcome === 'restored' && !options.dryRun)
+    caller.changed({ operation: 'Undelete', resource: `topic ${name}` })
+  return topic
+}
+
+async function restore({ query, caller }: HttpRequest, recovery: Recovery): ReturnType<Recovery['restore']> {
+  caller.require(rights.cluster.alter)
+  caller.require(rights.cluster.create)
+  const from = query.get('from')
+  if (from === null) throw new HttpError(400, `The bucket is missing: ${restorePath}?from=s3://NAME/PREFIX`)
+  const request = { ...optionsOf(query), from, topics: query.getAll('topic'), force: flag(query, 'force') }
+  const report = await recovery.restore(request)
+  if (!request.dryRun) caller.changed({ operation: 'Restore', resource: 'cluster', details: query.toString() })
+  return report
+}
+
+const optionsOf = (query: URLSearchParams): RecoveryOptions => ({
+  dryRun: flag(query, 'dry-run'),
+  acceptLoss: flag(query, 'accept-loss')
+})
+
+function flag(query: URLSearchParams, name: string): boolean {
+  const text = query.get(name) ?? 'false'
+  if (!['', 'true', 'false'].includes(text)) throw new HttpError(400, `${name} must be true or false.`)
+  return text !== 'false'
+}
+
+/** By names, so that a broker without a bucket does not load the code of the tier. */
+function explain(error: Error): never {
+  if (error.name === 'RestoreRefusedError') throw new HttpError(409, error.message)
+  if (error.name === 'DamagedObjectError') throw new HttpError(409, `In the bucket, ${error.message}.`)
+  if (error.name !== 'BucketError' && !(error instanceof ControllerUnavailableError)) throw error
+  throw new HttpError(503, `It could not be finished, and is safe to repeat: ${error.message}`)
+}

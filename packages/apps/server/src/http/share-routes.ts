@@ -1,0 +1,41 @@
+import { type GroupReports, type LeaderReport, type ReportQuestion, reportsPath } from '@gregor/admin/why'
+import { HttpError, type HttpRequest, rights, type Route } from '@gregor/http'
+import type { ShareReports } from '@gregor/share'
+import { leadersIn, numberIn, partitionsIn, reportRoutes, topicsIn } from './ask-leaders.ts'
+import type { Wiring } from './wiring.ts'
+
+export const routes = (wiring: Wiring): readonly Route[] =>
+  reportRoutes({
+    path: reportsPath,
+    doc: 'Which records of the share group `?group=NAME` are held or wait, as `gregor why` shows it. `topic`, `partition` and `offset` narrow it.',
+    right: 'Describe on the group and the topic',
+    questionOf,
+    brokersFor: leadersIn,
+    here: (request, question) => reportsHere(request, question, wiring.running().shares),
+    join: (parts): Omit<GroupReports, 'missing'> => ({ partitions: parts.flat() })
+  })
+
+function questionOf({ query, caller }: HttpRequest): ReportQuestion {
+  const group = query.get('group')
+  const topic = query.get('topic') ?? undefined
+  if (group === null) throw new HttpError(400, `The group is missing: ${reportsPath}?group=NAME`)
+  caller.require(rights.group.describe, group)
+  if (topic !== undefined) caller.require(rights.topic.describe, topic)
+  return {
+    group,
+    topic,
+    partition: numberIn({ query }, 'partition', 'topic'),
+    offset: numberIn({ query }, 'offset', 'partition')
+  }
+}
+
+function reportsHere({ node, caller }: HttpRequest, question: ReportQuestion, shares: ShareReports): LeaderReport[] {
+  const here = { leader: node.nodeId, atMs: node.clock.wallMs() }
+  return topicsIn(node, question).flatMap((topic) => {
+    const reports = partitionsIn(topic, question).flatMap(
+      ({ partition }) => shares.report({ groupId: question.group, topicId: topic.id, partition }, question.offset) ?? []
+    )
+    if (reports.length === 0 || !caller.may(rights.topic.describe, topic.name)) return []
+    return reports.map((report) => ({ ...report, topic: topic.name, ...here }))
+  })
+}

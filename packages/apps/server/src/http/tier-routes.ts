@@ -1,0 +1,59 @@
+import { type LeaderTier, tierPath, type TierQuestion, type TierReports } from '@gregor/admin/tier'
+import { type HttpRequest, rights, type Route } from '@gregor/http'
+import { leadersIn, numberIn, reportRoutes } from './ask-leaders.ts'
+import type { Wiring } from './wiring.ts'
+
+type OfBroker = Omit<TierReports, 'missing'>
+
+export const routes = (wiring: Wiring): readonly Route[] =>
+  reportRoutes({
+    path: tierPath,
+    doc: 'What tiered partitions have in the bucket, what waits for its upload, and what fails, as `gregor why` shows it. `topic` and `partition` narrow it.',
+    right: 'Describe on the cluster and on each topic',
+    questionOf,
+    brokersFor,
+    here: (request, question) => reportsHere(request, question, wiring),
+    join
+  })
+
+/** Of the tiered partitions that this broker leads. */
+export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
+  const { nodeId, clock } = http()
+  const here = { leader: nodeId, atMs: clock.wallMs() }
+  return (running().tier?.reports() ?? []).map((report) => ({ ...report, ...here }))
+}
+
+/** The messages name the bucket and its address, which are the cluster's. */
+function questionOf(request: HttpRequest): TierQuestion {
+  const { query, caller } = request
+  const topic = query.get('topic') ?? undefined
+  caller.require(rights.cluster.describe)
+  if (topic !== undefined) caller.require(rights.topic.describe, topic)
+  return { topic, partition: numberIn(request, 'partition', 'topic') }
+}
+
+function brokersFor(node: HttpRequest['node'], question: TierQuestion): number[] {
+  if (question.topic !== undefined) return leadersIn(node, question)
+  return [...node.metadata.image.brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : id))
+}
+
+function join(parts: readonly OfBroker[]): OfBroker {
+  const inOrder = (a: LeaderTier, b: LeaderTier): number =>
+    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
+  return {
+    partitions: parts.flatMap(({ partitions }) => partitions).sort(inOrder),
+    withoutBucket: parts.flatMap(({ withoutBucket }) => withoutBucket)
+  }
+}
+
+function reportsHere({ node, caller }: HttpRequest, question: TierQuestion, wiring: Wiring): OfBroker {
+  const isWanted = ({ topic, partition }: LeaderTier): boolean =>
+    topic === (question.topic ?? topic) &&
+    partition === (question.partition ?? partition) &&
+    caller.may(rights.topic.describe, topic)
+  const message = wiring.running().tier?.claimProblem
+  return {
+    partitions: leaderTiers(wiring).filter(isWanted),
+    withoutBucket: message === undefined ? [] : [{ broker: node.nodeId, message }]
+  }
+}

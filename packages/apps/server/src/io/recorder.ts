@@ -1,0 +1,148 @@
+import { performance } from 'node:perf_hooks'
+import { type MetricDefinition, type Timer, untilBeat } from '@gregor/base'
+import { brokerMetrics } from '@gregor/kafka-api'
+import type { LevelName, RateName } from '@gregor/console-api'
+import { controllerMetrics } from '@gregor/controller'
+import { groupCoordinatorMetrics } from '@gregor/coordinator'
+import { logMetrics } from '@gregor/log'
+import { replicationMetrics } from '@gregor/replication'
+import { shareMetrics } from '@gregor/share'
+import { LastHour, sampleEveryMs } from '../metrics/last-hour.ts'
+import { Onsets } from '../metrics/onsets.ts'
+import { processMetrics } from '../metrics/process-metrics.ts'
+import type { RunningNode } from '../node/node.ts'
+import { nodeClock, nodeScheduler } from './node-ports.ts'
+import type { PrometheusMetrics } from './prometheus.ts'
+
+/** How long after a look at the console the broker goes on to measure the lag of groups. */
+const watchedMs = 86_400_000
+/** Gauges that were collected longer ago are left out of a sample. */
+const gaugesLastMs = 90_000
+
+/**
+ * Keeps what the console cannot find out later: the last hour, and since when something is wrong. It is the only part of
+ * the console that runs unasked, so it reads only what is counted anyway.
+ */
+export class Recorder {
+  readonly lastHour = new LastHour()
+  readonly onsets = new Onsets()
+  readonly startedMs = nodeClock.wallMs()
+  readonly metrics: PrometheusMetrics
+  readonly #node: RunningNode
+  readonly #unsubscribe: () => void
+  #timer: Timer
+  #before: { readonly atMs: number; readonly totals: Record<RateName, number> }
+  #watchedUntilMs = 0
+  /** Undefined while the disks are asked: one that hangs must neither stop the samples nor be asked again. */
+  #freeBytes: Record<string, number> | undefined = {}
+
+  constructor(node: RunningNode, metrics: PrometheusMetrics) {
+    this.#node = node
+    this.metrics = metrics
+    // Damage is often found at the start, and belongs in the first sample.
+    this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
+    this.#timer = this.#schedule()
+    this.#unsubscribe = node.controller.onDelta((delta, image) => {
+      // What a node replays while it catches up happened at another time.
+      if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
+      else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
+    })
+  }
+
+  get recordsIn(): number {
+    return this.metrics.family(replicationMetrics.messagesIn).value() ?? 0
+  }
+
+  /** Somebody looks at the console: brings the gauges up to date, and keeps them so. */
+  watch(): void {
+    this.#watchedUntilMs = nodeClock.monotonicMs() + watchedMs
+    this.#collect(sampleEveryMs)
+  }
+
+  stop(): void {
+    this.#timer.cancel()
+    this.#unsubscribe()
+  }
+
+  #schedule(): Timer {
+    return nodeScheduler.after(untilBeat(nodeClock, sampleEveryMs), () => {
+      this.#sample()
+      this.#timer = this.#schedule()
+    })
+  }
+
+  #sample(): void {
+    const now = { atMs: nodeClock.monotonicMs(), totals: this.#totals() }
+    const seconds = (now.atMs - this.#before.atMs) / 1000
+    const rates = Object.entries(now.totals).map(
+      ([name, total]) => [name, (total - this.#before.totals[name as RateName]) / seconds] as const
+    )
+    this.#before = now
+    this.lastHour.add(nodeClock.wallMs(), {
+      ...Object.fromEntries(rates),
+      ...this.#levels(now.atMs),
+      ...this.#freeBytes
+    })
+    if (now.atMs < this.#watchedUntilMs) this.#collect(sampleEveryMs / 2)
+    if (this.#freeBytes !== undefined) void this.#askDisks()
+  }
+
+  #collect(freshMs: number): void {
+    try {
+      this.metrics.collect(freshMs)
+    } catch {
+      // Some gauges read files, which fails without descriptors. They keep their values, and the console shows the shortage.
+    }
+  }
+
+  #totals(): Record<RateName, number> {
+    const { family } = this.metrics
+    const total = (definition: MetricDefinition): number => family(definition).value() ?? 0
+    return {
+      bytesIn: total(replicationMetrics.bytesIn),
+      bytesOut: total(replicationMetrics.bytesOut),
+      recordsIn: this.recordsIn,
+      replicationIn: total(replicationMetrics.replicationBytesIn),
+      busy: performance.eventLoopUtilization().active / 1000,
+      failedProduces: total(replicationMetrics.failedProduces),
+      failedFetches: total(replicationMetrics.failedFetches),
+      isrShrinks: total(replicationMetrics.isrShrinks),
+      elections: total(controllerMetrics.elections),
+      uncleanElections: total(controllerMetrics.uncleanElections),
+      damages: total(logMetrics.damages) + total(controllerMetrics.metadataLogLosses),
+      droppedLetters: family(shareMetrics.deadLetters)
+        .series()
+        .reduce((sum, [labels, count]) => sum + (labels.at(-1) === 'dropped' ? count : 0), 0),
+      flushes: total(logMetrics.flushSeconds),
+      slowFlushes: family(logMetrics.flushSeconds).countAbove(0.5),
+      turns: total(processMetrics.loopDelay),
+      lateTurns: family(processMetrics.loopDelay).countAbove(0.25)
+    }
+  }
+
+  #levels(nowMs: number): Record<LevelName, number> {
+    const { family, collectedMs } = this.metrics
+    const lags = family(groupCoordinatorMetrics.lagSeconds).values()
+    return {
+      produceP99: family(brokerMetrics.totalTime).quantile({ request: 'Produce' }, 0.99, nowMs) || Number.NaN,
+      lagSeconds:
+        nowMs - collectedMs() > gaugesLastMs ? Number.NaN : lags.reduce((most, [, lag]) => Math.max(most, lag), 0),
+      memory: residentBytes()
+    }
+  }
+
+  async #askDisks(): Promise<void> {
+    this.#freeBytes = undefined
+    const dirs = await this.#node.logs.describeDirs().catch(() => [])
+    this.#freeBytes = Object.fromEntries(dirs.map(({ path, freeBytes }) => [`free:${path}`, freeBytes ?? Number.NaN]))
+  }
+}
+
+/** Node reads it from a file, which fails in a process that is out of descriptors. */
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss()
+  } catch {
+    return Number.NaN
+  }
+}

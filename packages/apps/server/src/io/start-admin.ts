@@ -1,0 +1,34 @@
+import { addressText, asError } from '@gregor/base'
+import type { LogLimiter } from '@gregor/kafka-api'
+import { clientPortsOf } from '../config/http-config.ts'
+import type { NodeConfig } from '../config/node-config.ts'
+import { listenProblem } from '../node/listen-problem.ts'
+import type { AdminHttp } from './admin-http.ts'
+
+/**
+ * Opens the HTTP ports of a config. When the admin port is not configured explicitly and in use, as by another cluster on this
+ * host, the broker starts without it.
+ */
+export async function startAdmin(
+  server: AdminHttp,
+  { admin, values }: Pick<NodeConfig, 'admin' | 'values'>,
+  log: LogLimiter
+): Promise<void> {
+  const host = values['admin.listener']
+  const problemOf = (port: number, cause: unknown): string =>
+    `the admin server cannot listen on ${addressText({ host, port })}: ${listenProblem(asError(cause))}`
+  if (admin !== undefined) {
+    await server.listen(admin).catch((cause: unknown) => {
+      const problem = problemOf(admin.port, cause)
+      if (admin.asked)
+        throw new Error(`${problem}; move it with admin.listener and admin.port (-1 = no admin server)`, { cause })
+      log.warn('no admin server', {}, `${problem}. Metrics are not available: set admin.port to a free port`)
+    })
+  }
+  for (const [port, key] of clientPortsOf(values)) {
+    if (port === admin?.port) continue
+    await server.listen({ host, port }).catch((cause: unknown) => {
+      throw new Error(`${problemOf(port, cause)}; move it with ${key}`, { cause })
+    })
+  }
+}

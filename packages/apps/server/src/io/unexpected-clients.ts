@@ -1,0 +1,67 @@
+import type { Clock, Logger } from '@gregor/base'
+import { LogLimiter } from '@gregor/kafka-api'
+import type { RefusedClient, UnexpectedClient } from '@gregor/rpc'
+import type { PeerListener } from '../config/peer-listener.ts'
+import { recogniseProtocol } from './recognise-protocol.ts'
+
+export interface UnexpectedClientsOptions {
+  /** The port at which the nodes of the cluster listen for each other. */
+  readonly port: number
+  readonly listener: PeerListener
+  /** The addresses for Kafka clients, as in PLAINTEXT://broker:9092. */
+  readonly kafkaAddresses: readonly string[]
+  readonly log: LogLimiter
+}
+
+const placeOf = (port: number): string =>
+  `port ${port}, where the nodes of the cluster serve each other over gRPC (controller.listener.names)`
+
+/** Logs which kind of client connected to the port between nodes by mistake, and which address it should use. */
+export function warnOfUnexpectedClients({
+  port,
+  listener,
+  kafkaAddresses,
+  log
+}: UnexpectedClientsOptions): (unexpected: UnexpectedClient) => void {
+  const here = placeOf(port)
+  const inMap = `${listener.name}:${listener.securityProtocol} in listener.security.protocol.map`
+  return ({ client, bytes }) => {
+    const what = recogniseProtocol(bytes)
+    const kind = `${what} between nodes`
+    if (what === 'kafka') {
+      const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
+      log.warn(kind, { client }, `a Kafka client connected to ${here}. Kafka clients must use ${where}`)
+    } else if (what === 'tls') {
+      log.warn(kind, { client }, `a client used TLS on ${here}, without TLS. If it is a node, it needs ${inMap}, too`)
+    } else if (what === 'http2') {
+      log.warn(
+        kind,
+        { client },
+        `a client spoke in the clear on ${here}, with TLS. If it is a node, it needs ${inMap}, too`
+      )
+    } else {
+      log.warn(
+        kind,
+        { client },
+        `a client that does not speak HTTP/2 connected to ${here}. Metrics and health are on admin.port`
+      )
+    }
+  }
+}
+
+/** A node that is refused tries again several times a second, until somebody has corrected its config. */
+const refusedAgainMs = 60_000
+
+/** Logs who has not proved to be a node. */
+export function warnOfRefusedClients(options: {
+  readonly port: number
+  readonly logger: Logger
+  readonly clock: Clock
+}): (refused: RefusedClient) => void {
+  const log = new LogLimiter(options.logger, options.clock, { intervalMs: refusedAgainMs })
+  const here = placeOf(options.port)
+  return ({ client, what }) => {
+    const host = client.replace(/:\d+$/, '')
+    log.warn(`${host} ${what}`, { client }, `refused a connection to ${here}: the client ${what}`)
+  }
+}

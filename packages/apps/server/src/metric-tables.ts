@@ -1,0 +1,28 @@
+import { brokerMetrics } from '@gregor/kafka-api'
+import { controllerMetrics } from '@gregor/controller'
+import { groupCoordinatorMetrics, shareCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
+import { httpMetrics } from '@gregor/http/metrics'
+import { logMetrics } from '@gregor/log'
+import { replicationMetrics } from '@gregor/replication'
+import { rpcMetrics } from '@gregor/rpc'
+import { shareMetrics } from '@gregor/share'
+import { tierMetrics } from '@gregor/tier/metric-table'
+import { tlsMetrics } from '@gregor/tls'
+import { processMetrics } from './metrics/process-metrics.ts'
+
+/** All metrics of a node, by package. */
+export const metricTables = [
+  brokerMetrics,
+  controllerMetrics,
+  groupCoordinatorMetrics,
+  httpMetrics,
+  logMetrics,
+  processMetrics,
+  replicationMetrics,
+  rpcMetrics,
+  shareCoordinatorMetrics,
+  shareMetrics,
+  tierMetrics,
+  tlsMetrics,
+  transactionCoordinatorMetrics
+] as const

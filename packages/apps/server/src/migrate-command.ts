@@ -1,0 +1,65 @@
+import { resolve } from 'node:path'
+import { noMetrics, silentLogger } from '@gregor/base'
+import { run } from '@gregor/cli/io/run'
+import type { Report } from '@gregor/admin'
+import { CommandError } from '@gregor/client'
+import { checkResultOf, migrate, MigrationRefused, outcomeText, type Plan, planText, verdictOf } from '@gregor/migrate'
+import { StoreError } from '@gregor/tls'
+import type { NodeConfig } from './config/node-config.ts'
+import { nodeRandom } from './io/node-ports.ts'
+import { openTls } from './io/open-tls.ts'
+import { readKafkaConfig } from './io/read-config.ts'
+import { sizeThreadPool } from './io/thread-pool.ts'
+
+export interface MigrateOptions {
+  /** Kafka's `server.properties`. */
+  readonly from: string
+  readonly dryRun?: true
+  readonly json?: true
+}
+
+/** `gregor migrate`: takes over the folders of a stopped node of Apache Kafka. Returns the exit code. */
+export function runMigrate(options: MigrateOptions): Promise<number> {
+  return run(options, async () => {
+    const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
+    sizeThreadPool(config!.logDirs.length)
+    return takeOver(config!, options).catch((error: unknown) => {
+      if (error instanceof MigrationRefused) refuse(error.reasons)
+      if (error instanceof StoreError) refuse([`${options.from}: ${error.message}`])
+      throw error
+    })
+  })
+}
+
+async function takeOver(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
+  // Gregor must be able to start with the key stores that Kafka has used.
+  await openTls({ config, logger: silentLogger, metrics: noMetrics })
+  let plan: Plan | undefined
+  const outcome = await migrate(config, {
+    isDryRun: dryRun === true,
+    random: nodeRandom,
+    onPlan: (found) => {
+      plan = { ...found, notes: [...found.notes, ...config.warnings.map((warning) => warning.replace(/\.$/, ''))] }
+      if (json !== true) console.log(`${planText(plan)}\n`)
+    }
+  })
+  const start = `gregor server ${shellWord(resolve(from))}`
+  const result = outcome === 'in use' ? await checkResultOf(config) : undefined
+  const check = result && { verdict: verdictOf(result), ...result }
+  return {
+    json: { outcome, ...plan, start, check },
+    text: outcomeText(outcome, start, result),
+    healthy: check?.verdict !== 'failed'
+  }
+}
+
+function refuse(reasons: readonly string[]): never {
+  const list =
+    reasons.length === 1
+      ? reasons[0]!
+      : `this node cannot be taken over:\n${reasons.map((reason) => `- ${reason}`).join('.\n')}`
+  throw new CommandError(`${list}.\nNothing was changed.`)
+}
+
+const shellWord = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`

@@ -1,0 +1,44 @@
+import { asError } from '@gregor/base'
+import type { LogLimiter } from '@gregor/kafka-api'
+import type { NodeExchange } from '@gregor/http/server'
+import { clientPortsOf } from '../config/http-config.ts'
+import type { NodeConfig } from '../config/node-config.ts'
+import { AdminHttp } from '../io/admin-http.ts'
+import { openFilesLimit } from '../io/open-files-limit.ts'
+import type { NodeTls } from '../io/open-tls.ts'
+import { type AdminAnswer, onlyAdminPaths, refusal } from './admin-answers.ts'
+import { endpointText } from './listen-problem.ts'
+import type { RunningNode } from './node.ts'
+import { httpConnectionsMax } from './plan-descriptors.ts'
+
+/** The HTTP server of a node. It serves metrics and health itself; anything else is loaded when somebody asks for it. */
+export function createAdminServer(options: {
+  readonly config: NodeConfig
+  readonly answer: (url: string) => Promise<AdminAnswer>
+  /** Undefined while it starts. */
+  readonly node: () => RunningNode | undefined
+  readonly log: LogLimiter
+}): AdminHttp {
+  const { values, roles, advertised } = options.config
+  const serve = async (exchange: NodeExchange): Promise<AdminAnswer | void> => {
+    if (!values['http.enable']) return onlyAdminPaths('This node has http.enable=false')
+    if (!roles.broker)
+      return onlyAdminPaths('This node is a controller: ask a broker for the console, records and schemas')
+    const node = options.node()
+    if (node === undefined) return refusal(503, 'This broker is opening its logs. Try again, or ask another broker.')
+    return node.serveHttp(exchange).catch((error: unknown) => refusal(503, asError(error).message))
+  }
+  return new AdminHttp({
+    ...options,
+    serve,
+    clientPorts: [...clientPortsOf(values).keys()],
+    connectionsMax: httpConnectionsMax(openFilesLimit()),
+    kafkaAddresses: advertised.map(endpointText)
+  })
+}
+
+/** HTTPS has the certificate of the first listener that has one, of those whose rules hold for HTTP. */
+export function secureAdminServer(server: AdminHttp, { httpListeners }: NodeConfig, { clients }: NodeTls): void {
+  const name = httpListeners.find((listener) => clients.has(listener.name))?.name
+  if (name !== undefined) server.useTls(name, clients.get(name)!)
+}

@@ -1,0 +1,92 @@
+import { asError, BrokerId } from '@gregor/base'
+import type { BrokerRequest, ServeBrokerRequest } from '@gregor/kafka-api'
+import type { MetadataImage } from '@gregor/metadata'
+import { type Api, ErrorCode, errorInfo, ProtocolError, Reader, Writer } from '@gregor/protocol'
+import type {
+  CallResponseInput,
+  MisplacedStateRequest,
+  MisplacedStateResponse,
+  PeerConnection,
+  PeerPool
+} from '@gregor/rpc'
+
+export interface BrokerRequestsOptions {
+  readonly nodeId: BrokerId
+  readonly image: MetadataImage
+  readonly peers: PeerPool
+  /** Serves a request of another broker; undefined until this broker serves. */
+  readonly serve: () => ServeBrokerRequest | undefined
+  /** Passes a request to the coordinator of its topic. */
+  readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
+}
+
+/** Sends requests of Kafka's protocol to other brokers, and answers theirs. Requests to this broker itself need no connection. */
+export class BrokerRequests {
+  readonly #options: BrokerRequestsOptions
+
+  constructor(options: BrokerRequestsOptions) {
+    this.#options = options
+  }
+
+  /** Rejects when the broker is unknown, does not answer before the deadline, or refuses. */
+  async ask<Request, RequestInput, Response, ResponseInput>(
+    broker: number,
+    api: Api<Request, RequestInput, Response, ResponseInput>,
+    call: { readonly version: number; readonly request: RequestInput; readonly deadlineMs: number }
+  ): Promise<Response> {
+    const { version, request, deadlineMs } = call
+    const writer = new Writer()
+    api.encodeRequest(writer, request, version)
+    const question = { apiKey: api.key, apiVersion: version, body: writer.toBuffer() }
+    const to = BrokerId(broker)
+    const body =
+      to === this.#options.nodeId ? await this.#askSelf(question) : await this.#askPeer(to, question, deadlineMs)
+    return api.decodeResponse(new Reader(Buffer.from(body)), version)
+  }
+
+  /** Answers a request of another broker. */
+  async answer({ apiKey, apiVersion, body }: BrokerRequest): Promise<CallResponseInput> {
+    try {
+      return { leaderId: -1, brokerResponse: { body: await this.#askSelf({ apiKey, apiVersion, body }) } }
+    } catch (error) {
+      const errorCode = error instanceof ProtocolError ? error.code : ErrorCode.UNKNOWN_SERVER_ERROR
+      return { leaderId: -1, errorCode, errorMessage: asError(error).message }
+    }
+  }
+
+  /** Asks a coordinator for state that belongs to another partition. Rejects like `ask`. */
+  async askMisplacedState(
+    broker: BrokerId,
+    request: MisplacedStateRequest,
+    deadlineMs: number
+  ): Promise<MisplacedStateResponse> {
+    if (broker === this.#options.nodeId) return this.#options.serveMisplacedState(request)
+    const response = await this.#connectionTo(broker).call({ misplacedState: request }, { deadlineMs })
+    if (response.misplacedState !== undefined) return response.misplacedState
+    throw new Error(`broker ${broker} refused: ${errorInfo(response.errorCode).name}: ${response.errorMessage}`)
+  }
+
+  async answerMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
+    return { leaderId: -1, misplacedState: await this.#options.serveMisplacedState(request) }
+  }
+
+  async #askSelf(request: BrokerRequest): Promise<Uint8Array> {
+    const serve = this.#options.serve()
+    if (serve === undefined) throw new ProtocolError(ErrorCode.BROKER_NOT_AVAILABLE, 'This broker is still starting')
+    return serve(request)
+  }
+
+  async #askPeer(broker: BrokerId, brokerRequest: BrokerRequest, deadlineMs: number): Promise<Uint8Array> {
+    const answer = await this.#connectionTo(broker).call({ brokerRequest }, { deadlineMs })
+    if (answer.brokerResponse !== undefined) return answer.brokerResponse.body
+    const { errorCode, errorMessage } = answer
+    throw new Error(`broker ${broker} refused: ${errorInfo(errorCode).name}: ${errorMessage}`)
+  }
+
+  #connectionTo(broker: BrokerId): PeerConnection {
+    const registration = this.#options.image.brokers.get(broker)
+    if (registration === undefined) throw new Error(`broker ${broker} is not registered`)
+    const { rpcHost: host, rpcPort: port } = registration
+    return this.#options.peers.connect({ nodeId: broker, host, port })
+  }
+}

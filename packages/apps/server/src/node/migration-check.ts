@@ -1,0 +1,40 @@
+import { type Logger, NO_BROKER } from '@gregor/base'
+import { coordinatorPartition } from '@gregor/kafka-api'
+import { openCheck } from '@gregor/migrate/io/first-start-check'
+import type { TakenOverNode } from '@gregor/migrate/io/start'
+import type { NodeConfig } from '../config/node-config.ts'
+import type { RunningNode } from './node.ts'
+
+const deadlineMs = 10_000
+
+interface MigrationCheck {
+  /** For the node, in place of the original. */
+  readonly takenOver: TakenOverNode
+  readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
+}
+
+/** Connects a node that comes from Apache Kafka to the check that the cluster serves what Kafka's files hold. */
+export async function openMigrationCheck(
+  { run, metadata }: TakenOverNode,
+  { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
+): Promise<MigrationCheck> {
+  const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })
+  // The voters read only the copy of Kafka's metadata with which the cluster starts.
+  let wasRead = false
+  const read = (): Promise<Buffer> => {
+    wasRead = true
+    return metadata!.read()
+  }
+  return {
+    takenOver: { run, metadata: metadata && { ...metadata, read } },
+    start: ({ controller, brokers }) =>
+      startCheck?.({
+        nodeId: config.nodeId,
+        image: controller.image,
+        broker: (id) => (api, version, request) => brokers.ask(id, api, { version, request, deadlineMs }),
+        coordinatorOf: (topic, key) => coordinatorPartition(controller.image, { topic, key })?.leader ?? NO_BROKER,
+        onMetadata: (listener) => void controller.onDelta(listener),
+        isOwnCopy: () => wasRead
+      })
+  }
+}

@@ -1,0 +1,24 @@
+import type { CheckSchemas } from '@gregor/kafka-api'
+import type { HttpNode } from '@gregor/http'
+import { type BatchRules, CompressionCodec } from '@gregor/protocol'
+import type { RecordChecker } from '@gregor/registry'
+import type { PrepareBatch } from '@gregor/replication'
+
+const onlyUnpack: BatchRules = {
+  needsKeys: false,
+  timestamps: undefined,
+  compression: { codec: CompressionCodec.NONE, level: undefined }
+}
+
+/** Connects Produce to the schema registry, which is loaded when a topic first demands registered schemas. */
+export function schemaChecks(http: () => Promise<HttpNode>, prepareBatch: PrepareBatch): CheckSchemas {
+  const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, onlyUnpack)
+  let checker: RecordChecker | undefined
+  return async (batch, rules) => {
+    if (checker === undefined) {
+      const [node, { RecordChecker, registryOf }] = await Promise.all([http(), import('@gregor/registry')])
+      checker ??= new RecordChecker({ registry: registryOf(node), scheduler: node.scheduler, unpack })
+    }
+    return checker.check(batch, rules)
+  }
+}

@@ -1,0 +1,260 @@
+import { type LoggerTree, ShortageRetry } from '@gregor/base'
+import { createKafkaListener, LogLimiter } from '@gregor/kafka-api'
+import { createLevelRaftStorage } from '@gregor/controller'
+import { claimFolders, type FolderLocks, nodeFileSystem, nodeFolderLocks } from '@gregor/log'
+import { openTakenOver, refuseKafkaFolder } from '@gregor/migrate/io/start'
+import { prepareZstd } from '@gregor/protocol'
+import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
+import { watchCertificates } from '@gregor/tls'
+import type { NodeConfig } from '../config/node-config.ts'
+import type { AdminHttp } from '../io/admin-http.ts'
+import { warnOfUnreachable } from '../io/advertised-check.ts'
+import { avoidNodeAbort } from '../io/avoid-node-abort.ts'
+import { BatchPreparer } from '../io/batch-preparer.ts'
+import { checkPorts } from '../io/check-ports.ts'
+import { collectingAfterReads } from '../io/collect-garbage.ts'
+import { CompactionThread } from '../io/compaction-thread.ts'
+import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
+import { type NodeTls, openTls } from '../io/open-tls.ts'
+import { followStores } from './follow-stores.ts'
+import { warnOfRefusedClients, warnOfUnexpectedClients } from '../io/unexpected-clients.ts'
+import { type PrometheusMetrics, createPrometheusMetrics } from '../io/prometheus.ts'
+import { openFilesLimit } from '../io/open-files-limit.ts'
+import { registerProcessGauges } from '../io/process-gauges.ts'
+import { Recorder } from '../io/recorder.ts'
+import { startAdmin } from '../io/start-admin.ts'
+import { SurveyThreads } from '../io/survey-threads.ts'
+import { fileOperationsMax } from '../io/thread-pool.ts'
+import { metricTables } from '../metric-tables.ts'
+import { type AdminAnswer, type AdminSources, adminAnswer } from './admin-answers.ts'
+import { createAdminServer, secureAdminServer } from './admin-server.ts'
+import { CaughtUp } from './caught-up.ts'
+import { historyOf } from './group-history.ts'
+import { inSyncOf } from './in-sync.ts'
+import { endpointText } from './listen-problem.ts'
+import { type Readiness, type RunningNode, runNode } from './node.ts'
+import type { Platform } from './platform.ts'
+import { schemaChecks } from './schema-checks.ts'
+
+/** A node that runs in this process. */
+export interface GregorNode {
+  /** Resolves when the node serves clients or, without the broker role, when it takes part in the quorum. */
+  readonly ready: Promise<void>
+  /** What its admin server answers to a URL. */
+  answer(url: string): Promise<AdminAnswer>
+  /** Serves an HTTP connection that its host has accepted. */
+  readonly accept: AdminHttp['accept']
+  /** Moves leaderships away, answers requests in flight, flushes and closes everything. */
+  stop(): Promise<void>
+}
+
+export interface GregorNodeOptions {
+  readonly config: NodeConfig
+  readonly loggers: LoggerTree
+  /** Log lines dropped so far. */
+  readonly lostLogLines: () => number
+  /** Called on a failure after which the process must end. */
+  readonly onFailure: (error: Error) => void
+  /** False when the process is an application's: nothing may be left of the node in it after `stop`. */
+  readonly ownsProcess: boolean
+  /** Set when the process that started this one has the HTTP ports: its metrics and health, of all its brokers. */
+  readonly askHost?: ((url: string) => Promise<AdminAnswer>) | undefined
+}
+
+/**
+ * The composition root: a node with the clock, disks and network of this host, and its admin server. It first checks what can
+ * prevent the start: a start that fails changes nothing.
+ */
+export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
+  const { config, loggers } = options
+  avoidNodeAbort()
+  refuseKafkaFolder(config)
+  const folders = await claimFolders({
+    folders: config.logDirs,
+    metadataFolder: config.metadataDir,
+    locks: nodeFolderLocks,
+    fileSystem: nodeFileSystem,
+    logger: loggers.root
+  })
+  try {
+    const node = await startOnFolders(options, folders.locks)
+    return {
+      ...node,
+      stop: async () => {
+        await node.stop()
+        await folders.release()
+      }
+    }
+  } catch (error) {
+    await folders.release()
+    throw error
+  }
+}
+
+async function startOnFolders(
+  { config, loggers, lostLogLines, onFailure, ownsProcess, askHost }: GregorNodeOptions,
+  locks: FolderLocks
+): Promise<GregorNode> {
+  const logger = loggers.root
+  const takenOver = await openTakenOver(config, logger)
+  const migration =
+    takenOver && (await (await import('./migration-check.ts')).openMigrationCheck(takenOver, { config, logger }))
+  await prepareZstd()
+  const metrics = createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: ownsProcess })
+  let node: RunningNode | undefined
+  const starting: Readiness = { ready: false, detail: 'starting: opening the logs and the metadata' }
+  const readiness = (): Readiness => node?.readiness ?? starting
+  // The broker runs, but clients would wait or be refused.
+  const readinessForClients = (): Readiness => {
+    const own = readiness()
+    const shortages = own.ready ? node!.shortages : []
+    return shortages.length === 0 ? own : { ready: false, detail: shortages.join('\n') }
+  }
+  let tls: NodeTls
+  let stopping = false
+  const stopGauges = registerProcessGauges(metrics, {
+    state: () => (stopping ? 6 : readiness().ready ? 3 : 1),
+    lostLogLines
+  })
+  const log = new LogLimiter(logger, nodeClock)
+  const preparer = new BatchPreparer()
+  const compaction = new CompactionThread()
+  const folderSurvey = new SurveyThreads()
+  const kafkaAddresses = config.advertised.map(endpointText)
+  let caughtUp: CaughtUp | undefined
+  const sources: AdminSources = {
+    scrape: () => metrics.scrape(),
+    readiness: readinessForClients,
+    inSync: () => (readiness().ready ? inSyncOf(node!.controller.image, config.nodeId) : readiness()),
+    caughtUp: () => {
+      const own = readinessForClients()
+      return own.ready ? (caughtUp ??= new CaughtUp(node!.controller, config.nodeId)).check() : own
+    },
+    groupHistory: (group) => node && historyOf(node.groups, group),
+    balance: () => node?.controller.balance()
+  }
+  const answer = (url: string): Promise<AdminAnswer> => adminAnswer(sources, url)
+  const admin = createAdminServer({ config, answer: askHost ?? answer, node: () => node, log })
+  const openHttp: Platform['openHttp'] = async (parts) => {
+    const loaded = await import('../http/io/open-http.ts')
+    return loaded.openHttp(parts, {
+      config,
+      tls,
+      running: () => node!,
+      recorder: () => recorder,
+      sources: () => sources
+    })
+  }
+  try {
+    if (askHost === undefined) await startAdmin(admin, config, log)
+    tls = await openTls({ config, logger, metrics })
+    secureAdminServer(admin, config, tls)
+    await checkPorts(config)
+    const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, folderSurvey }
+    const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
+    node = await runNode({
+      config,
+      takenOver: migration?.takenOver,
+      platform: hostPlatform({
+        ownsProcess,
+        loggers,
+        metrics,
+        locks,
+        threads,
+        openHttp,
+        openTier: tier?.openTier,
+        onUnexpectedClient: warnOfUnexpectedClients({
+          port: config.rpc.port,
+          listener: config.peerListener,
+          kafkaAddresses,
+          log
+        }),
+        onRefusedClient: warnOfRefusedClients({ port: config.rpc.port, logger, clock: nodeClock }),
+        tls,
+        logDirs: config.logDirs.length
+      }),
+      onFailure
+    })
+  } catch (error) {
+    stopGauges()
+    admin.close()
+    throw error
+  }
+  const running = node
+  const migrationCheck = migration?.start(running)
+  const recorder = new Recorder(running, metrics)
+  const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
+  const certificates = watchCertificates(listeners, nodeScheduler)
+  followStores({ config, tls, metadata: running.controller, logger })
+  const ready = config.roles.broker ? running.controller.lifecycle.ready : Promise.resolve()
+  // Whoever waits for `ready` gets the failure from it.
+  ready.then(
+    () => (config.roles.broker ? warnOfUnreachable(config.advertised, logger) : undefined),
+    () => {}
+  )
+  return {
+    ready,
+    answer,
+    accept: (socket, first) => admin.accept(socket, first),
+    stop: async () => {
+      stopping = true
+      certificates.cancel()
+      recorder.stop()
+      await Promise.all([migrationCheck?.stop(), running.stop()])
+      await Promise.all([preparer.close(), compaction.close(), folderSurvey.close()])
+      stopGauges()
+      admin.close()
+    }
+  }
+}
+
+function hostPlatform({
+  ownsProcess,
+  loggers,
+  metrics,
+  locks,
+  threads,
+  tls,
+  logDirs,
+  openHttp,
+  openTier,
+  ...wrongClients
+}: Pick<PeerServerOptions, 'onUnexpectedClient' | 'onRefusedClient'> & {
+  readonly ownsProcess: boolean
+  readonly loggers: LoggerTree
+  readonly metrics: PrometheusMetrics
+  readonly locks: FolderLocks
+  readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'folderSurvey'>
+  readonly openHttp: NonNullable<Platform['openHttp']>
+  readonly openTier: Platform['openTier']
+  readonly tls: NodeTls
+  readonly logDirs: number
+}): Platform {
+  const logger = loggers.of('gregor.rpc')
+  return {
+    clock: nodeClock,
+    scheduler: nodeScheduler,
+    random: nodeRandom,
+    logger: loggers.root,
+    loggers,
+    metrics,
+    fileSystem: ownsProcess ? collectingAfterReads(nodeFileSystem) : nodeFileSystem,
+    openFilesLimit: openFilesLimit(),
+    fileOperationsMax: fileOperationsMax(logDirs),
+    locks,
+    createPeers: (identity) => createPeers({ identity, logger, metrics, security: tls.peers }),
+    createPeerServer: (options) =>
+      createPeerServer({ ...options, logger, metrics, security: tls.peers, ...wrongClients }),
+    createRaftStorage: (options) =>
+      createLevelRaftStorage(
+        options,
+        logger,
+        new ShortageRetry({ clock: nodeClock, scheduler: nodeScheduler, logger })
+      ),
+    ...threads,
+    openHttp,
+    openTier,
+    schemaChecks,
+    createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
+  }
+}

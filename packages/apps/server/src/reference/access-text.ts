@@ -1,0 +1,16 @@
+import { type Need, resourceWords } from '@gregor/kafka-api'
+
+/** What an API needs where ACLs are in force: `Write on topic; Write on transactional id (transactional batches)`. */
+export function accessText(needs: readonly Need[]): string {
+  return needs
+    .map(({ rights, when, hides = false }) => {
+      const names = new Set(rights.map(({ name }) => name))
+      const wanted =
+        names.size === 1
+          ? `${rights[0]!.name} on ${rights.map(({ resource }) => resourceWords[resource]).join(' or ')}`
+          : rights.map(({ name, resource }) => `${name} on ${resourceWords[resource]}`).join(' or ')
+      const remarks = [when, hides ? 'else left out' : undefined].filter((remark) => remark !== undefined)
+      return remarks.length === 0 ? wanted : `${wanted} (${remarks.join('; ')})`
+    })
+    .join('; ')
+}

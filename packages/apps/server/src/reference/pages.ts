@@ -1,0 +1,123 @@
+import type { MetricDefinition } from '@gregor/base'
+import { allBrokerKeys, allClientMetricsKeys, allGroupKeys, allTopicKeys } from '@gregor/config'
+import { advertisedApis, neededAccess } from '@gregor/kafka-api'
+import { ERRORS } from '@gregor/protocol'
+import { gregorProgram } from '../cli.ts'
+import { metricTables } from '../metric-tables.ts'
+import { accessText } from './access-text.ts'
+import { commandReference } from './command-page.ts'
+import { configReference } from './config-page.ts'
+import { httpReference } from './http-page.ts'
+import { table } from './table.ts'
+
+/** A page of docs/reference. */
+export interface ReferencePage {
+  readonly name: string
+  readonly text: string
+}
+
+const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and changes them. In a clone it is \`node_modules/.bin/gregor\`.
+
+- \`-b, --bootstrap <host:port,..>\` (or \`--bootstrap-server\`) names the brokers to connect to first. \`GREGOR_BOOTSTRAP\` sets it for all commands; the default is 127.0.0.1:9092.
+- \`--timeout <seconds>\` limits the time for a connection and for each response; 10 by default.
+- \`--command-config <file>\` names a file with the settings of Kafka clients for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../security.md) has an example.
+- \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one on each line.
+- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it ends before the broker is empty.
+- An error is one line on stderr, with what happened and the next step.`
+
+/** The pages of docs/reference, derived from the tables in code. */
+export function referencePages(): ReferencePage[] {
+  return [
+    {
+      name: 'config-broker.md',
+      text: page(
+        'Broker configuration',
+        "The keys of `server.properties`. Names, units and defaults are Kafka's. Kafka does not have the keys marked (own). Those marked (dynamic) can change without a restart, with `gregor configs set broker`, and those marked (dynamic for a listener) only for one listener of one broker. Keys that begin with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
+        configReference(allBrokerKeys)
+      )
+    },
+    {
+      name: 'config-topic.md',
+      text: page(
+        'Topic configuration',
+        'Set when a topic is created, or later with `gregor configs set topic` or `kafka-configs`. Kafka does not have the keys marked (own).',
+        configReference(allTopicKeys)
+      )
+    },
+    {
+      name: 'config-group.md',
+      text: page(
+        'Group configuration',
+        'Set for one group with `kafka-configs --entity-type groups`, even before the group exists.',
+        configReference(allGroupKeys)
+      )
+    },
+    {
+      name: 'config-client-metrics.md',
+      text: page(
+        'Client metrics configuration',
+        'A subscription to the metrics of clients (KIP-714). `kafka-client-metrics` sets it, under a name of your choice.',
+        configReference(allClientMetricsKeys)
+      )
+    },
+    {
+      name: 'metrics.md',
+      text: page(
+        'Metrics',
+        "The admin port serves them as `/metrics`. Kafka's metrics have the names that its usual Prometheus exporter rules give them, and Gregor's own begin with `gregor_`. A summary is a gauge with the label `quantile`, and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are there too.",
+        metricTable(metricTables.flatMap((table) => Object.values(table)))
+      )
+    },
+    {
+      name: 'cli.md',
+      text: page('Command line', commandIntroduction, commandReference(gregorProgram()))
+    },
+    {
+      name: 'apis.md',
+      text: page(
+        'Protocol',
+        'The APIs of the Kafka protocol that Gregor serves, with their versions, and what a client needs to be [allowed](../security.md#acls) where an authorizer is configured.',
+        table(
+          ['key', 'name', 'versions', 'access'],
+          advertisedApis.map(({ apiKey, name, minVersion, maxVersion }) => [
+            String(apiKey),
+            name,
+            `${minVersion}-${maxVersion}`,
+            accessText(neededAccess.get(apiKey)!)
+          ])
+        )
+      )
+    },
+    {
+      name: 'http.md',
+      text: page(
+        'HTTP',
+        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
+        httpReference()
+      )
+    },
+    {
+      name: 'errors.md',
+      text: page(
+        'Errors',
+        'The error codes of the Kafka protocol. A retriable request may succeed later, unchanged.',
+        table(
+          ['code', 'name', 'retriable', 'meaning'],
+          ERRORS.map(({ code, name, retriable, message }) => [String(code), name, retriable ? 'yes' : '', message])
+        )
+      )
+    }
+  ]
+}
+
+function page(title: string, introduction: string, body: string): string {
+  return `# ${title}\n\n<!-- Generated by \`npm run generate -- docs\` from the tables in code. -->\n\n${introduction}\n\n${body}`
+}
+
+function metricTable(metrics: readonly MetricDefinition[]): string {
+  const sorted = metrics.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  return table(
+    ['metric', 'type', 'labels', 'meaning'],
+    sorted.map(({ name, type, labels, help }) => [`\`${name}\``, type, (labels ?? []).join(', '), help])
+  )
+}

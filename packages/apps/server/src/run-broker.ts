@@ -1,0 +1,73 @@
+import { once } from 'node:events'
+import { planMemory } from '@gregor/kafka-api'
+import type { NodeConfig } from './config/node-config.ts'
+import type { Host } from './host/io/join-host.ts'
+import { limitBuffers } from './io/collect-garbage.ts'
+import { onHangup } from './io/hangup.ts'
+import { growHeap } from './io/heap-growth.ts'
+import { explained, openLog, traceOf } from './io/open-log.ts'
+import { startStopWatchdog } from './io/stop-watchdog.ts'
+import { notifySystemdReady } from './io/notify-systemd.ts'
+import { sizeThreadPool } from './io/thread-pool.ts'
+import { type GregorNode, startNode } from './node/start-node.ts'
+import { adviseNode } from './node-advice.ts'
+
+const noReload =
+  'SIGHUP changes nothing: a single broker reads its file when it starts. With gregor.processes above 1, SIGHUP restarts one process after the other'
+
+/**
+ * One node in this process until SIGTERM or SIGINT. Returns the exit code. `host`: the `gregor server` that this process is one
+ * of, which logs warnings about the file and speaks with systemd.
+ */
+export async function runBroker(config: NodeConfig, host?: Host): Promise<number> {
+  sizeThreadPool(config.logDirs.length)
+  growHeap()
+  limitBuffers(planMemory(config.values['gregor.memory.max.bytes']).buffers)
+  const { loggers, logger, output } = await openLog({
+    fields: { node: config.nodeId },
+    ...(host && { prefix: `broker ${config.nodeId} | ` })
+  })
+  if (host === undefined) {
+    for (const warning of config.warnings) logger.warn({}, warning)
+    adviseNode(logger)
+  }
+
+  let failed = false
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
+  if (host === undefined) onHangup({ closed: () => stop.abort(), reload: () => logger.warn({}, noReload) })
+  // Of a whole host it is meant for the process that started this one.
+  else process.on('SIGHUP', () => {})
+  const onFailure = (error: Error) => {
+    failed = true
+    logger.error(traceOf(error), `stopping: ${explained(error)}`)
+    stop.abort()
+  }
+
+  let node: GregorNode
+  try {
+    node = await startNode({
+      config,
+      loggers,
+      lostLogLines: () => output.lost,
+      onFailure,
+      ownsProcess: true,
+      askHost: host?.ask
+    })
+  } catch (error) {
+    logger.error(traceOf(error), `cannot start: ${explained(error)}`)
+    await output.close()
+    return 1
+  }
+  host?.serve(node)
+  node.ready.then(
+    () => (host === undefined ? notifySystemdReady(logger) : host.ready()),
+    () => {}
+  )
+  startStopWatchdog({ stoppedMs: config.values['stopped.process.kill.ms'], nodeId: config.nodeId, logger })
+  if (!stop.signal.aborted) await once(stop.signal, 'abort')
+  await node.stop()
+  logger.info({}, 'stopped')
+  await output.close()
+  return failed ? 1 : 0
+}

@@ -1,0 +1,155 @@
+import { spawnSync } from 'node:child_process'
+import { isAscii } from 'node:buffer'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import * as nodeModule from 'node:module'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+
+const repository = fileURLToPath(new URL('../../../../..', import.meta.url))
+const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
+const folder = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
+const probe = join(folder, 'probe.cjs')
+
+/** Runs before the command and tells file 3, at its end, which files it loaded with `require` (packages of others: all). */
+const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(Object.keys(require.cache))))`
+
+interface Run {
+  readonly code: number | null
+  readonly output: string
+  /** Files of this repository, from its root. */
+  readonly own: readonly string[]
+  /** Files of packages of others, after the last `node_modules/`. */
+  readonly others: readonly string[]
+}
+
+function gregor(args: readonly string[], environment: Readonly<Record<string, string>> = {}): Run {
+  const { status, output } = spawnSync(process.execPath, ['--require', probe, bin, ...args], {
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    encoding: 'utf8',
+    env: { ...process.env, ...environment }
+  })
+  const files = (JSON.parse(output[3] ?? '[]') as string[]).filter((file) => file !== probe)
+  const isOwn = (file: string): boolean => !file.includes('/node_modules/')
+  return {
+    code: status,
+    output: `${output[1]}${output[2]}`,
+    own: files.filter(isOwn).map((file) => relative(repository, file)),
+    others: files.filter((file) => !isOwn(file)).map((file) => file.replace(/^.*\/node_modules\//, ''))
+  }
+}
+
+const packagesOf = ({ others }: Run): string[] =>
+  [...new Set(others.map((file) => /^(?:@[^/]+\/)?[^/]+/.exec(file)![0]))].sort()
+
+const inClone = [
+  'packages/apps/server/bin/gregor.cjs',
+  'bin/check-node.cjs',
+  'packages/apps/server/bin/fresh-bundle.cjs',
+  'bin/compile-cache.cjs',
+  // Node 20 has no cache of its own.
+  ...('enableCompileCache' in nodeModule ? [] : ['bin/script-cache.cjs'])
+]
+/** What is loaded of the published package. */
+const published = (...names: readonly string[]): string[] =>
+  [...inClone, 'bin/gregor.cjs', ...names.map((name) => `dist/${name}.cjs`)].toSorted()
+
+beforeAll(() => {
+  writeFileSync(probe, probeText)
+  const { status, stderr } = spawnSync(process.execPath, [join(repository, 'scripts', 'bundle.mjs')], {
+    encoding: 'utf8'
+  })
+  if (status !== 0) throw new Error(`scripts/bundle.mjs failed; is everything built? ${stderr}`)
+}, 60_000)
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+describe('what the gregor command loads', () => {
+  /** A broker that has loaded all its code finds a file in place of a folder. */
+  let unusable: string
+  beforeAll(() => {
+    unusable = join(folder, 'server.properties')
+    const settings = [
+      'process.roles=broker,controller',
+      'node.id=1',
+      'controller.quorum.voters=1@127.0.0.1:19092',
+      'controller.listener.names=CONTROLLER',
+      'listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:19092',
+      `log.dirs=${unusable}`
+    ]
+    writeFileSync(unusable, settings.join('\n'))
+  })
+
+  test.each(['--version', '--help'])('%s: the command line and nothing of a broker', (option) => {
+    const run = gregor([option])
+    expect(run.code).toBe(0)
+    expect(run.own.toSorted()).toEqual(published('cli', 'rolldown-runtime'))
+    expect(run.others).toEqual([])
+  })
+
+  test('--version without the merged code: nothing of a broker either', () => {
+    const run = gregor(['--version'], { GREGOR_BUNDLE: 'off' })
+    expect(run.output).toBe('0.1.0\n')
+    expect(run.own).toEqual(inClone)
+    expect(packagesOf(run)).toEqual(['commander'])
+  })
+
+  test('a command on a cluster: none of the code that only a broker needs', () => {
+    const run = gregor(['brokers', '--bootstrap', '127.0.0.1:1'])
+    expect(run.code).toBe(1)
+    expect(run.output).toContain('nothing listens at 127.0.0.1:1')
+    const files = ['address', 'cli', 'core', 'operator', 're2js', 'rolldown-runtime']
+    expect(run.own.toSorted()).toEqual(published(...files))
+  })
+
+  test('no file with characters beyond ASCII, which would take twice the memory', () => {
+    const merged = join(repository, 'dist')
+    const files = readdirSync(merged).filter((name) => name.endsWith('.cjs'))
+    expect(files.filter((name) => !isAscii(readFileSync(join(merged, name))))).toEqual([])
+    expect(files).toContain('broker.cjs')
+  })
+
+  test('a server: few files, none of the commands, and of others only native code', () => {
+    const run = gregor(['server', unusable])
+    expect(run.code).toBe(1)
+    expect(run.output).toContain('cannot start')
+    expect(run.own).toContain('dist/broker.cjs')
+    expect(run.own).not.toContain('dist/operator.cjs')
+    expect(run.own.filter((file) => file.startsWith('dist/')).length).toBeLessThan(10)
+    expect(packagesOf(run).filter((name) => !/snappy|lz4|crc32/.test(name))).toEqual([])
+  })
+
+  test.each(['testing', 'schema-worker'])('%s: neither gRPC nor what else only a server needs', (entry) => {
+    const loaded = new Set([entry])
+    for (const name of loaded) {
+      const text = readFileSync(join(repository, 'dist', `${name}.cjs`), 'utf8')
+      // What follows an arrow is loaded only when it is needed.
+      for (const [, other] of text.matchAll(/(?<!=> ?)require\("\.\/([\w.-]+)\.cjs"\)/g)) loaded.add(other!)
+    }
+    expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
+  })
+
+  test('a server without the merged code: of protobufjs the reader, and no colours for logs', () => {
+    const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
+    expect(run.output).toContain('cannot start')
+    expect(packagesOf(run)).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'level', 'pino', 'protobufjs']))
+    expect(packagesOf(run)).not.toContain('pino-pretty')
+    const reflection = /^protobufjs\/src\/(?:parse|root|namespace|type|reflect\w*|tokenize)\.js$/
+    expect(run.others.filter((file) => reflection.test(file))).toEqual([])
+  })
+})
+
+// The merged code has only a part of the library for them.
+test.each([
+  ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
+  ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
+  ['old.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
+  ['rsa.jks', "require('./dist/jks-store.cjs').readJksStore(bytes, { store: 'changeit', key: 'keypass' })"]
+])('the merged code opens the key store %s', (name, read) => {
+  const script = `const bytes = fs.readFileSync('packages/shared/tls/test/stores/${name}')
+    const [{ key, chain }] = ${read}.identities()
+    chain[0].checkPrivateKey(key)`
+  const { stdout, stderr } = spawnSync(process.execPath, ['--print', script], { cwd: repository, encoding: 'utf8' })
+  expect({ stdout, stderr }).toEqual({ stdout: 'true\n', stderr: '' })
+})

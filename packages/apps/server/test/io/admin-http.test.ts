@@ -1,0 +1,128 @@
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { afterEach, expect, test } from '@jest/globals'
+import { type Logger, defineMetrics, silentLogger } from '@gregor/base'
+import { LogLimiter } from '@gregor/kafka-api'
+import { http, openHttp } from '../../../../../test/support/http.ts'
+import { AdminHttp } from '../../src/io/admin-http.ts'
+import { nodeClock } from '../../src/io/node-ports.ts'
+import { type AdminSources, adminAnswer, refusal } from '../../src/node/admin-answers.ts'
+import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
+
+const table = defineMetrics({
+  requests: { name: 'requests_total', type: 'counter', help: 'Requests.', labels: ['api'] },
+  depth: { name: 'depth', type: 'gauge', help: 'Depth.' }
+})
+
+let admin: AdminHttp | undefined
+let port: number
+const warnings: string[] = []
+afterEach(() => {
+  warnings.length = 0
+  admin?.close()
+})
+
+async function start(options: { readonly ready?: () => boolean } = {}) {
+  const metrics = createPrometheusMetrics({ tables: [table], clock: nodeClock, ofProcess: true })
+  const readiness = () =>
+    options.ready?.() === true ? { ready: true, detail: 'ready' } : { ready: false, detail: 'not registered' }
+  const sources: AdminSources = {
+    scrape: () => metrics.scrape(),
+    readiness,
+    caughtUp: () => ({ ready: false, detail: 'catching up: orders-0' }),
+    inSync: () => ({ ready: false, detail: 'not in sync: orders-0' }),
+    groupHistory: (group) =>
+      group === 'orders & more' ? Promise.resolve({ status: 200, body: { group, events: [] } }) : undefined,
+    balance: () => Promise.resolve({ state: 'balanced' })
+  }
+  const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) }
+  admin = new AdminHttp({
+    serve: async ({ request, response }) => {
+      if (request.url !== '/stream') return refusal(404, 'Nothing.')
+      response.flushHeaders()
+      await once(response, 'close')
+      return undefined
+    },
+    clientPorts: [],
+    connectionsMax: 12,
+    answer: (url) => adminAnswer(sources, url),
+    kafkaAddresses: ['PLAINTEXT://broker:9092'],
+    log: new LogLimiter(logger, nodeClock)
+  })
+  port = await admin.listen({ host: '127.0.0.1', port: 0 })
+  return metrics
+}
+
+/** What comes back until the server closes the connection. */
+async function sent(bytes: Buffer): Promise<string> {
+  const socket = connect(port, '127.0.0.1')
+  let received = ''
+  socket.setEncoding('latin1').on('data', (text: string) => (received += text))
+  socket.on('error', () => {})
+  socket.write(bytes)
+  await once(socket, 'close')
+  return received
+}
+
+test('metrics, health and readiness are served', async () => {
+  let ready = false
+  const metrics = await start({ ready: () => ready })
+  metrics.counter(table.requests, { api: 'Fetch' }).inc(3)
+  metrics.onScrape(() => metrics.gauge(table.depth).set(7))
+  const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`)
+
+  const text = await (await get('/metrics')).text()
+  expect(text).toContain('requests_total{api="Fetch"} 3')
+  expect(text).toContain('depth 7')
+  expect((await get('/healthz')).status).toBe(200)
+  const refused = await get('/readyz')
+  expect([refused.status, await refused.text()]).toEqual([503, 'not registered\n'])
+  ready = true
+  expect((await get('/readyz?verbose')).status).toBe(200)
+  expect((await get('/')).status).toBe(404)
+  const behind = await get('/in-sync')
+  expect([behind.status, await behind.text()]).toEqual([503, 'not in sync: orders-0\n'])
+  const history = await get(`/groups/history?group=${encodeURIComponent('orders & more')}`)
+  expect([history.status, await history.json()]).toEqual([200, { group: 'orders & more', events: [] }])
+  expect((await get('/groups/history?group=x')).status).toBe(503)
+  expect((await get('/groups/history')).status).toBe(400)
+  expect(await (await get('/balance')).json()).toEqual({ state: 'balanced' })
+})
+
+test('a Kafka client gets no HTTP that it would take for the size of a frame; the log names the right port, once', async () => {
+  await start()
+  /** ApiVersions 3, as any client begins. */
+  const request = Buffer.from('0000001a00120003000000010004746573740005746573740431', 'hex')
+  expect(await sent(request)).toBe('')
+  expect(await sent(request)).toBe('')
+  expect(warnings).toEqual([
+    expect.stringMatching(/Kafka client connected to the admin port .*PLAINTEXT:\/\/broker:9092/)
+  ])
+})
+
+test('TLS is cut off, and the log says that there is none', async () => {
+  await start()
+  expect(await sent(Buffer.from('16030100c8010000c403030000', 'hex'))).toBe('')
+  expect(warnings).toEqual([expect.stringContaining('use http://')])
+})
+
+test('what is no request gets HTTP', async () => {
+  await start()
+  expect(await sent(Buffer.from('no such method\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /)
+  expect(warnings).toEqual([])
+})
+
+test('neither streams nor idle connections keep health checks out', async () => {
+  await start()
+  const url = `http://127.0.0.1:${port}`
+  const streams = [await openHttp(`${url}/stream`), await openHttp(`${url}/stream`)]
+  expect((await http(`${url}/stream`)).status).toBe(503)
+  await Promise.race(Array.from({ length: 11 }, () => sent(Buffer.from('GET'))).map((idle) => idle.catch(() => '')))
+  expect((await http(`${url}/healthz`)).status).toBe(200)
+  expect(streams.map(({ destroyed }) => destroyed)).toEqual([false, false])
+})
+
+test('headers have at most 16 KiB', async () => {
+  await start()
+  expect(await sent(Buffer.from(`GET / HTTP/1.1\r\nA: ${'a'.repeat(16_384)}\r\n\r\n`))).toMatch(/^HTTP\/1\.1 431 /)
+})

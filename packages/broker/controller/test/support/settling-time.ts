@@ -1,0 +1,30 @@
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+
+/** Manual time that settles all promises after each timer. */
+export class SettlingTime extends ManualTime {
+  override defer(task: () => void): void {
+    this.after(0, task)
+  }
+
+  async pass(durationMs: number): Promise<void> {
+    const endMs = this.nowMs + durationMs
+    await settle()
+    while (this.runNext(endMs)) await settle()
+    this.nowMs = endMs
+  }
+
+  /** Lets time pass until `condition` holds; fails after `limitMs`. */
+  async until(condition: () => boolean, limitMs = 20_000): Promise<void> {
+    const deadlineMs = this.nowMs + limitMs
+    await settle()
+    while (!condition()) {
+      if (this.nowMs >= deadlineMs) throw new Error(`not within ${limitMs} ms: ${condition.toString()}`)
+      await this.pass(10)
+    }
+  }
+}
+
+/** Runs everything that waits only for promises. */
+async function settle(): Promise<void> {
+  for (let turn = 0; turn < 30; turn++) await Promise.resolve()
+}

@@ -1,0 +1,239 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { parseBrokerConfig, readSaslSettings } from '@gregor/config'
+import { ErrorCode } from '@gregor/protocol'
+import { MetadataApi } from '@gregor/protocol/messages/metadata'
+import type { SaslAuthenticateResponse } from '@gregor/protocol/messages/sasl-authenticate'
+import { base64url, SignJWT, UnsecuredJWT } from 'jose'
+import kafkajs from 'kafkajs'
+import { CertificateAuthority } from '../../../../../test/support/certificates.ts'
+import type { KafkaBroker } from '../../src/broker.ts'
+import { Harness } from '../support/harness.ts'
+import { realTime } from '../support/real-time.ts'
+import { authenticate, handshake } from '../support/sasl-client.ts'
+import { TestClient } from '../support/test-client.ts'
+import { TokenProvider } from '../support/token-provider.ts'
+
+let provider: TokenProvider
+let stranger: TokenProvider
+const clients: TestClient[] = []
+const brokers: KafkaBroker[] = []
+
+beforeAll(async () => {
+  provider = await TokenProvider.start()
+  stranger = await TokenProvider.start()
+})
+afterEach(async () => {
+  for (const client of clients.splice(0)) client.close()
+  await Promise.all(brokers.splice(0).map((broker) => broker.stop({ graceMs: 0 })))
+})
+afterAll(() => Promise.all([provider.stop(), stranger.stop()]))
+
+/** A broker whose file has these keys of OAUTHBEARER. */
+async function start(keys: Readonly<Record<string, string>> = {}) {
+  const prefix = 'sasl.oauthbearer.'
+  const config = {
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+    [`${prefix}jwks.endpoint.url`]: provider.url,
+    [`${prefix}expected.issuer`]: 'https://provider.example',
+    [`${prefix}expected.audience`]: 'other,kafka',
+    ...keys
+  }
+  const { settings, problems } = readSaslSettings(
+    parseBrokerConfig(new Map(Object.entries(config))).config,
+    'PLAINTEXT'
+  )
+  expect(problems).toEqual([])
+  const harness = new Harness({ sasl: { ...settings, failureDelayMs: 0 }, time: realTime, brokers: [] })
+  const broker = harness.listen()
+  brokers.push(broker)
+  await broker.start()
+  const { port } = broker.addresses[0]!
+  harness.cluster.addBroker({ id: 1, host: '127.0.0.1', port })
+  const logIn = async (token: string, user = ''): Promise<SaslAuthenticateResponse & { client: TestClient }> => {
+    const client = await TestClient.connect(port)
+    clients.push(client)
+    await handshake(client, 'OAUTHBEARER')
+    return { client, ...(await authenticate(client, `n,${user},\x01auth=Bearer ${token}\x01\x01`)) }
+  }
+  return { harness, port, logIn }
+}
+
+describe('a client with a token', () => {
+  test('is served until the token expires', async () => {
+    const { logIn } = await start()
+    const exp = Date.now() / 1000 + 60
+    const { client, errorMessage, sessionLifetimeMs } = await logIn(await provider.token({ exp }), 'a=alice')
+    expect(errorMessage).toBeNull()
+    expect(sessionLifetimeMs).toBeGreaterThan(0)
+    expect(sessionLifetimeMs).toBeLessThanOrEqual(60_000)
+    expect((await client.call(MetadataApi, 12, { topics: null })).topics).toEqual([])
+  })
+
+  test('must log in again before connections.max.reauth.ms, too', async () => {
+    const { logIn } = await start({ 'connections.max.reauth.ms': '5000' })
+    expect((await logIn(await provider.token())).sessionLifetimeMs).toBe(5000)
+  })
+
+  test('sasl.oauthbearer.clock.skew.seconds: may be early or late by the difference of two clocks', async () => {
+    const late = await provider.token({ exp: Date.now() / 1000 - 10 })
+    const early = await provider.token({ nbf: Date.now() / 1000 + 10 })
+    const tolerant = await start()
+    expect((await tolerant.logIn(late)).sessionLifetimeMs).toBeGreaterThan(0)
+    expect((await tolerant.logIn(early)).errorCode).toBe(ErrorCode.NONE)
+    const strict = await start({ 'sasl.oauthbearer.clock.skew.seconds': '0' })
+    expect((await strict.logIn(late)).errorMessage).toMatch(/The token expired 1\d s ago/)
+    expect((await strict.logIn(early)).errorMessage).toMatch(/valid only in \d+ s/)
+  })
+
+  test('sasl.oauthbearer.sub.claim.name: has its name in the claim that the broker names', async () => {
+    const { logIn } = await start({ 'sasl.oauthbearer.sub.claim.name': 'email' })
+    const token = await provider.token({ sub: undefined, email: 'a@b.c' })
+    expect((await logIn(token, 'a=a@b.c')).errorMessage).toBeNull()
+    expect((await logIn(await provider.token())).errorMessage).toContain('The token has no email')
+  })
+
+  test('logs in with kafkajs, which shows the reason of a refusal', async () => {
+    const { port } = await start()
+    const connect = async (token: string): Promise<readonly string[]> => {
+      const sasl = { mechanism: 'oauthbearer', oauthBearerProvider: () => Promise.resolve({ value: token }) } as const
+      const kafka = new kafkajs.Kafka({
+        brokers: [`127.0.0.1:${port}`],
+        sasl,
+        retry: { retries: 0 },
+        logLevel: kafkajs.logLevel.NOTHING
+      })
+      const admin = kafka.admin()
+      await admin.connect()
+      const topics = await admin.listTopics()
+      await admin.disconnect()
+      return topics
+    }
+    expect(await connect(await provider.token())).toEqual([])
+    await expect(connect(await provider.token({ aud: 'mail' }))).rejects.toThrow('The token is for "mail"')
+  })
+})
+
+describe('a token is refused', () => {
+  const claims = { iss: 'https://provider.example', aud: 'kafka', sub: 'alice' }
+
+  test.each<[string, () => Promise<string> | string, RegExp]>([
+    [
+      'without a signature',
+      () => new UnsecuredJWT(claims).setIssuedAt().setExpirationTime('1h').encode(),
+      /signed by "none"/
+    ],
+    [
+      'signed by means of the public key',
+      async () =>
+        new SignJWT(claims)
+          .setIssuedAt()
+          .setExpirationTime('1h')
+          .setProtectedHeader({ alg: 'HS256', kid: 'first' })
+          .sign(new TextEncoder().encode(await provider.published())),
+      /signed by "HS256"/
+    ],
+    ['that never expires', () => provider.token({ exp: undefined }), /has no exp/],
+    ['without a date', () => provider.token({ iat: undefined }), /has no iat/],
+    ['that has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
+    ['without a user', () => provider.token({ sub: ' ' }), /claim sub of the token is no name/],
+    ['with a key of somebody else', () => stranger.token(), /signature of the token is wrong/],
+    ['with an unknown key', () => provider.token({}, { kid: 'new' }), /no key "new" for "ES256" at http:.*\/keys/],
+    [
+      'that says itself where its keys are',
+      () => stranger.token({}, { jku: stranger.url, kid: 'strange' }),
+      /no key "strange"/
+    ],
+    [
+      'that was changed',
+      async () => (await provider.token()).replace(/\..*\./, `.${base64url.encode('{}')}.`),
+      /wrong/
+    ],
+    ['that is none', () => 'opaque', /no signed token/]
+  ])('%s', async (_, make, says) => {
+    const { harness, logIn } = await start()
+    const token = await make()
+    const { client, errorCode, errorMessage } = await logIn(token)
+    expect(errorCode).toBe(ErrorCode.SASL_AUTHENTICATION_FAILED)
+    expect(errorMessage).toMatch(says)
+    await client.untilClosed()
+    expect(stranger.requests).toBe(0)
+    expect(harness.logger.lines.join()).toMatch(/could not log in .*by OAUTHBEARER/)
+    expect(harness.logger.lines.join()).not.toContain(token)
+  })
+
+  test('when another user shows it', async () => {
+    const { logIn } = await start()
+    expect((await logIn(await provider.token(), 'a=root')).errorMessage).toContain('authorization id')
+  })
+
+  test('sasl.oauthbearer.expected.issuer, sasl.oauthbearer.allow.unverified.issuer: when another issuer made it', async () => {
+    const token = await provider.token({ iss: 'https://other.example' })
+    const { logIn } = await start()
+    expect((await logIn(token)).errorMessage).toContain(
+      'The issuer of the token is "https://other.example", and not "https://provider.example"'
+    )
+    const open = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' }
+    expect((await (await start(open)).logIn(token)).errorMessage).toBeNull()
+  })
+
+  test('sasl.oauthbearer.expected.audience, sasl.oauthbearer.allow.unverified.audience: when it is for another service', async () => {
+    const token = await provider.token({ aud: ['mail', 'calendar'] })
+    const { logIn } = await start()
+    expect((await logIn(token)).errorMessage).toContain('for ["mail","calendar"], and not for ["other","kafka"]')
+    const open = { 'sasl.oauthbearer.expected.audience': '', 'sasl.oauthbearer.allow.unverified.audience': 'true' }
+    expect((await (await start(open)).logIn(token)).errorMessage).toBeNull()
+  })
+})
+
+describe('the keys of the provider', () => {
+  test('sasl.oauthbearer.jwks.endpoint.url: may be in a file, and are read again for a key that is new', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
+    try {
+      const file = join(folder, 'keys.json')
+      writeFileSync(file, await provider.published())
+      const { logIn } = await start({ 'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(file).href })
+      expect((await logIn(await provider.token())).errorMessage).toBeNull()
+      await provider.addKey('second')
+      writeFileSync(file, await provider.published())
+      expect((await logIn(await provider.token())).errorMessage).toBeNull()
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  })
+
+  test('come over TLS from a provider whom the options of the login module trust', async () => {
+    const authority = new CertificateAuthority()
+    const secured = await TokenProvider.start(authority.issue('/CN=provider'))
+    try {
+      const url = { 'sasl.oauthbearer.jwks.endpoint.url': secured.url }
+      const unknown = await start(url)
+      expect((await unknown.logIn(await secured.token())).errorMessage).toContain('certificate')
+      const module = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule'
+      const jaas = `${module} required ssl.truststore.location="${authority.file}";`
+      const { logIn } = await start({ ...url, 'listener.name.plaintext.oauthbearer.sasl.jaas.config': jaas })
+      expect((await logIn(await secured.token())).errorMessage).toBeNull()
+    } finally {
+      await secured.stop()
+      authority.remove()
+    }
+  })
+
+  test('are tried one after the other when the token names none', async () => {
+    await provider.addKey('another')
+    const { logIn } = await start()
+    expect((await logIn(await provider.token({}, { kid: undefined }))).errorMessage).toBeNull()
+    expect((await logIn(await stranger.token({}, { kid: undefined }))).errorMessage).toContain('signature')
+  })
+
+  test('are missed when the provider is down: the broker starts, and says so', async () => {
+    const gone = await TokenProvider.start()
+    const { url } = gone
+    await gone.stop()
+    const { logIn } = await start({ 'sasl.oauthbearer.jwks.endpoint.url': url })
+    expect((await logIn(await provider.token())).errorMessage).toMatch(/keys of the provider cannot be read: .*ECONN/)
+  })
+})

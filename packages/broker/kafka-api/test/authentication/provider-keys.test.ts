@@ -1,0 +1,96 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import type { CompactJWSHeaderParameters, FlattenedJWSInput } from 'jose'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+import { ProviderKeys } from '../../src/authentication/provider-keys.ts'
+import { RecordingLogger } from '../support/recording-logger.ts'
+import { TokenProvider } from '../support/token-provider.ts'
+
+let provider: TokenProvider
+let keys: ProviderKeys
+const time = new ManualTime()
+const logger = new RecordingLogger()
+/** What the provider answers; undefined = nothing. */
+let published: string | undefined
+let reads: number
+
+beforeEach(async () => {
+  provider = await TokenProvider.start()
+  published = await provider.published()
+  reads = 0
+  logger.lines.length = 0
+  const settings = {
+    keysUrl: new URL(provider.url),
+    tls: {},
+    issuer: undefined,
+    audiences: undefined,
+    userClaim: 'sub',
+    clockSkewSeconds: 0,
+    refreshMs: 60_000,
+    retryMs: 100,
+    retryMsMax: 300
+  }
+  const readUrl = async (): Promise<string> => {
+    reads++
+    if (published === undefined) throw new Error('it is down')
+    return published
+  }
+  keys = new ProviderKeys({ settings, readUrl, clock: time, scheduler: time, logger })
+  keys.start()
+})
+afterEach(async () => {
+  keys.stop()
+  expect(time.timerCount).toBe(0)
+  await provider.stop()
+})
+
+/** Whether there is a key with this id. */
+async function has(kid: string): Promise<boolean> {
+  const header: CompactJWSHeaderParameters = { alg: 'ES256', kid }
+  return Promise.resolve(keys.find(header, {} as FlattenedJWSInput)).then(
+    () => true,
+    () => false
+  )
+}
+
+/** Lets time pass, and then what it has begun end. */
+async function pass(durationMs: number): Promise<void> {
+  time.advance(durationMs)
+  await new Promise(setImmediate)
+}
+
+test('sasl.oauthbearer.jwks.endpoint.refresh.ms: the keys are read again from time to time', async () => {
+  expect(await has('first')).toBe(true)
+  published = JSON.stringify({ keys: [] })
+  await pass(59_999)
+  expect([await has('first'), reads]).toEqual([true, 1])
+  await pass(1)
+  expect([await has('first'), reads]).toEqual([false, 3])
+})
+
+test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms: a provider that is down is asked again, ever later', async () => {
+  expect(await has('first')).toBe(true)
+  published = undefined
+  await pass(60_000)
+  const waits = []
+  for (let ms = 0; ms < 1000; ms += 50) {
+    const before = reads
+    await pass(50)
+    if (reads > before) waits.push(ms + 50)
+  }
+  expect(waits).toEqual([100, 300, 600, 900])
+  // Those that were read before still count, and the log has told it once.
+  expect(await has('first')).toBe(true)
+  expect(logger.lines).toEqual([expect.stringContaining('the old ones stay in use: it is down')])
+})
+
+test('for unknown keys the provider is asked once a minute, and for few of them', async () => {
+  expect(await has('first')).toBe(true)
+  for (let count = 0; count < 3; count++) expect(await has('new')).toBe(false)
+  expect(reads).toBe(2)
+  await provider.addKey('new')
+  published = await provider.published()
+  expect(await has('new')).toBe(false)
+  for (let index = 0; index < 100; index++) await has(`made up ${index}`)
+  expect(reads).toBe(17)
+  expect(await has('new')).toBe(true)
+})

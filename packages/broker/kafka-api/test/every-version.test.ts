@@ -1,0 +1,89 @@
+import { describe, expect, test } from '@jest/globals'
+import { BrokerId, LeaderEpoch } from '@gregor/base'
+import { ConfigResourceType } from '@gregor/config'
+import { ApiKey, ErrorCode } from '@gregor/protocol'
+import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
+import { apiSchemas } from '../../../shared/protocol/src/generator/schemas.ts'
+import type { ApiSchema } from '../../../shared/protocol/src/schema/schema.ts'
+import { advertisedApis } from '../src/handlers/all.ts'
+import { Harness } from './support/harness.ts'
+import { realTime } from './support/real-time.ts'
+import { sampleMessage } from './support/sample-message.ts'
+
+const name = 'flights'
+
+/** A broker that leads the topic, and whose controller has an answer to a request of this API. */
+async function setUp({ key, response }: ApiSchema, version: number): Promise<{ harness: Harness; topicId: string }> {
+  const harness = new Harness({ time: realTime })
+  const topicId = harness.cluster.addTopic({ name, leaders: [1] })
+  harness.cluster.addTopic({ name: '__consumer_offsets', leaders: [1] })
+  harness.controller.answers.set(key, sampleMessage(response, version, topicId))
+  await new Promise(setImmediate)
+  return { harness, topicId }
+}
+
+/** Calls `check` for every version of every API that is served. */
+function forEachVersion(check: (harness: Harness, ask: () => Promise<unknown>) => Promise<void>): void {
+  const served = [...new Harness().registry].map(({ api }) => ({ api, ...api }))
+  test.each(served)('$name v$versions.min-$versions.max', async ({ api, key, versions }) => {
+    const schema = apiSchemas.find((candidate) => candidate.key === key)!
+    for (let version = versions.min; version <= versions.max; version++) {
+      const { harness, topicId } = await setUp(schema, version)
+      await check(harness, () => harness.call(api, version, sampleMessage(schema.request, version, topicId)))
+    }
+  })
+}
+
+describe('every version that is advertised is answered', () => {
+  forEachVersion(async (harness, ask) => {
+    await expect(ask()).resolves.toBeDefined()
+    // Clients do not log in here.
+    expect(harness.logger.lines.filter((line) => !line.startsWith('Refused a login'))).toEqual([])
+  })
+})
+
+describe('and with everything failing', () => {
+  forEachVersion(async (harness, ask) => {
+    harness.controller.reachable = false
+    harness.groups.close()
+    const leaderHint = { leaderId: BrokerId(2), leaderEpoch: LeaderEpoch(9) }
+    const topicId = harness.cluster.image.topicByName(name)!.id
+    harness.replicas.refusals.set(`${topicId}-0`, { errorCode: 6, leaderHint })
+    await expect(ask()).resolves.toBeDefined()
+  })
+})
+
+/** Every error code in a response, with UNKNOWN_SERVER_ERROR as 'unknown'. */
+function errorsIn(value: unknown): (number | 'unknown')[] {
+  if (Array.isArray(value)) return value.flatMap(errorsIn)
+  if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return []
+  return Object.entries(value).flatMap(([key, inner]) => {
+    if (!/errorcode$/i.test(key)) return errorsIn(inner)
+    return inner === ErrorCode.UNKNOWN_SERVER_ERROR ? ['unknown'] : [inner as number]
+  })
+}
+
+describe('and when nothing works any more, with UNKNOWN_SERVER_ERROR', () => {
+  forEachVersion(async (harness, ask) => {
+    harness.breakHandlers()
+    expect(errorsIn(await ask())).toContain('unknown')
+    expect(harness.logger.lines).toEqual(['A request failed'])
+  })
+})
+
+test('ApiVersions lists them', async () => {
+  const harness = new Harness()
+  // The APIs for metrics of clients are told only then.
+  const subscription = {
+    resourceType: ConfigResourceType.clientMetrics,
+    resourceName: 'all',
+    key: 'metrics',
+    value: '*'
+  }
+  harness.cluster.replay([{ type: 'config', ...subscription }])
+  const { apiKeys } = await harness.call(ApiVersionsApi, 4, { clientSoftwareName: 'test', clientSoftwareVersion: '1' })
+  expect(apiKeys).toEqual(
+    advertisedApis.map(({ apiKey, minVersion, maxVersion }) => ({ apiKey, minVersion, maxVersion }))
+  )
+  expect(apiKeys[0]).toEqual({ apiKey: ApiKey.Produce, minVersion: 0, maxVersion: 13 })
+})

@@ -1,0 +1,73 @@
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import type { IssuedCertificate } from '../../../../../test/support/certificates.ts'
+import { exportJWK, generateKeyPair, type GenerateKeyPairResult, SignJWT } from 'jose'
+
+/** Who signs tokens, gives them to clients, and publishes the keys for them, on loopback. */
+export class TokenProvider {
+  /** By their ids. Tokens are signed with the newest. */
+  readonly #keys = new Map<string, GenerateKeyPairResult>()
+  readonly #server: Server
+  readonly #protocol: string
+  /** How often somebody asked for the keys. */
+  requests = 0
+
+  /** With a certificate it speaks TLS. */
+  static async start(certificate?: IssuedCertificate): Promise<TokenProvider> {
+    const provider = new TokenProvider(certificate)
+    await provider.addKey('first')
+    provider.#server.listen(0, '127.0.0.1')
+    await once(provider.#server, 'listening')
+    return provider
+  }
+
+  private constructor(certificate: IssuedCertificate | undefined) {
+    const answer: RequestListener = (request, response) => {
+      this.requests++
+      const answered = request.method === 'POST' ? this.#granted(request) : this.published()
+      response.setHeader('content-type', 'application/json')
+      void answered.then((body) => response.end(body))
+    }
+    const pem = certificate && readFileSync(certificate.file)
+    this.#protocol = pem === undefined ? 'http' : 'https'
+    this.#server = pem === undefined ? createServer(answer) : createTlsServer({ key: pem, cert: pem }, answer)
+  }
+
+  get url(): string {
+    return `${this.#protocol}://127.0.0.1:${(this.#server.address() as AddressInfo).port}/keys`
+  }
+
+  async addKey(kid: string): Promise<void> {
+    this.#keys.set(kid, await generateKeyPair('ES256', { extractable: true }))
+  }
+
+  /** The public keys, as a text. */
+  async published(): Promise<string> {
+    const keys = Array.from(this.#keys, async ([kid, { publicKey }]) => ({ ...(await exportJWK(publicKey)), kid }))
+    return JSON.stringify({ keys: await Promise.all(keys) })
+  }
+
+  /** What a client gets that asks for a token; the audience is the scope that it names. */
+  async #granted(request: IncomingMessage): Promise<string> {
+    const scope = new URLSearchParams(await text(request)).get('scope')
+    return JSON.stringify({ access_token: await this.token({ aud: scope }), token_type: 'Bearer', expires_in: 3600 })
+  }
+
+  /** A token for alice that brokers accept, unless claims or header say otherwise. Those that are undefined are left out. */
+  async token(claims: object = {}, header: object = {}): Promise<string> {
+    const [kid, { privateKey }] = [...this.#keys].at(-1)!
+    const nowS = Math.floor(Date.now() / 1000)
+    const usual = { iss: 'https://provider.example', aud: 'kafka', sub: 'alice', iat: nowS, exp: nowS + 3600 }
+    return new SignJWT({ ...usual, ...claims }).setProtectedHeader({ alg: 'ES256', kid, ...header }).sign(privateKey)
+  }
+
+  async stop(): Promise<void> {
+    this.#server.close()
+    this.#server.closeAllConnections()
+    await once(this.#server, 'close')
+  }
+}

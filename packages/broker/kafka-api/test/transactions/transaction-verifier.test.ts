@@ -1,0 +1,88 @@
+import { expect, test } from '@jest/globals'
+import { PartitionIndex, ProducerEpoch, ProducerId, silentLogger } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnTransaction
+} from '@gregor/protocol/messages/add-partitions-to-txn'
+import type { BrokerPort, TransactionWrite } from '../../src/ports.ts'
+import { createTransactionVerifier } from '../../src/transactions/transaction-verifier.ts'
+import { FakeCluster } from '../support/fake-cluster.ts'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+
+/** Coordinators that answer each question in the next turn; those about partition 9 with an error. */
+class Coordinators {
+  readonly asked: (readonly AddPartitionsToTxnTransaction[])[] = []
+  underWay = 0
+  underWayMost = 0
+
+  readonly ask = (async (_broker, _api, { request }) => {
+    const { transactions } = request as unknown as AddPartitionsToTxnRequest
+    this.asked.push(transactions)
+    this.underWayMost = Math.max(this.underWayMost, ++this.underWay)
+    await new Promise((resolve) => void setImmediate(resolve))
+    this.underWay--
+    const resultsByTransaction = transactions.map(({ transactionalId, topics }) => ({
+      transactionalId,
+      topicResults: topics.map(({ name, partitions }) => ({
+        name,
+        resultsByPartition: partitions.map((partitionIndex) => ({
+          partitionIndex,
+          partitionErrorCode: partitionIndex === 9 ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.NONE
+        }))
+      }))
+    }))
+    return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTransaction } as never
+  }) as BrokerPort['ask']
+}
+
+function verifying(): { readonly coordinators: Coordinators; readonly verify: (id: string, at?: number) => unknown } {
+  const metadata = new FakeCluster()
+  metadata.addTopic({ name: '__transaction_state', leaders: [1] })
+  const coordinators = new Coordinators()
+  const time = new ManualTime()
+  const ports = { metadata, brokers: coordinators, clock: time, scheduler: time, logger: silentLogger, timeoutMs: 1000 }
+  const verifier = createTransactionVerifier(ports)
+  const write = (transactionalId: string, partition: number): TransactionWrite => ({
+    transactionalId,
+    producerId: ProducerId(7),
+    producerEpoch: ProducerEpoch(0),
+    adds: true,
+    partitions: [{ topic: 'flights', partition: PartitionIndex(partition) }]
+  })
+  return { coordinators, verify: (id, at = 0) => verifier.verify(write(id, at)) }
+}
+
+test('a thousand transactional ids that write at once cost their coordinator a few requests', async () => {
+  const { coordinators, verify } = verifying()
+  const ids = Array.from({ length: 1000 }, (_, index) => `tx-${index}`)
+  expect(await Promise.all(ids.map((id) => verify(id)))).toEqual(ids.map(() => [0]))
+  expect(coordinators.asked.map(({ length }) => length)).toEqual([200, 200, 200, 200, 200])
+  expect(coordinators.underWayMost).toBeLessThanOrEqual(4)
+})
+
+test('producers whose transactions were verified together go on in several turns', async () => {
+  const { verify } = verifying()
+  const wentOn: number[] = []
+  const all = Array.from({ length: 200 }, async (_, index) => {
+    await verify(`tx-${index}`)
+    wentOn.push(index)
+  })
+  const perTurn: number[] = []
+  for (let before = 0; before < 200; before = wentOn.length) {
+    await new Promise(setImmediate)
+    perTurn.push(wentOn.length - before)
+  }
+  await Promise.all(all)
+  expect(Math.max(...perTurn)).toBeLessThanOrEqual(64)
+})
+
+test('each question gets its own answer, also two about one transactional id', async () => {
+  const { coordinators, verify } = verifying()
+  const answers = await Promise.all([verify('a', 0), verify('a', 9), verify('b', 9), verify('c', 0)])
+  expect(answers).toEqual([[0], [ErrorCode.TRANSACTION_ABORTABLE], [ErrorCode.TRANSACTION_ABORTABLE], [0]])
+  expect(coordinators.asked.map((each) => each.map(({ transactionalId }) => transactionalId))).toEqual([
+    ['a', 'b', 'c'],
+    ['a']
+  ])
+})

@@ -1,0 +1,158 @@
+// When logs are compacted, and what is left alone: Kafka's rules (KIP-58, KIP-354, KIP-534).
+import { beforeEach, describe, expect, test } from '@jest/globals'
+import { batchesOf, hasDeleteHorizon } from '@gregor/protocol'
+import { memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
+import { CHECK_MS, compacted, entriesOf, maintain, openCompacted, put, seal } from './support/compacted-log.ts'
+import { flushed, readAll } from './support/logs.ts'
+import { ManualTime } from '../../../../test/support/manual-time.ts'
+
+const HOUR_MS = 3_600_000
+const DAY_MS = 24 * HOUR_MS
+
+let disk: MemoryFileSystem
+let time: ManualTime
+beforeEach(() => {
+  disk = memoryFileSystem()
+  time = new ManualTime()
+})
+
+/** Appends records of now, one a batch, that fill a segment each. */
+function fill(log: PartitionLog, entries: readonly string[]): void {
+  for (const entry of entries) put(log, [`${entry}${'.'.repeat(300)}`], {}, time.nowMs)
+}
+
+/** The records by their keys and the first letter of their values, in order. */
+async function left(log: PartitionLog): Promise<string[]> {
+  return (await entriesOf(log)).map((entry) => entry.replace(/^\d+:/, '').replace(/\.+$/, ''))
+}
+
+async function replicated(log: PartitionLog): Promise<void> {
+  await flushed(log)
+  log.setHighWatermark(log.logEndOffset)
+}
+
+describe('compaction', () => {
+  test('min.compaction.lag.ms: a record is left alone until it is that old', async () => {
+    const config = { ...compacted, 'min.compaction.lag.ms': HOUR_MS }
+    const log = await openCompacted(disk, time, { config })
+    fill(log, ['a=1', 'a=2'])
+    time.nowMs += HOUR_MS / 2
+    fill(log, ['a=3', 'a=4', 'last=1'])
+    await replicated(log)
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=1', 'a=2', 'a=3', 'a=4', 'last=1'])
+    time.nowMs += HOUR_MS / 2
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=2', 'a=3', 'a=4', 'last=1'])
+    time.nowMs += HOUR_MS / 2
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=4', 'last=1'])
+  })
+
+  test('max.compaction.lag.ms: old records are compacted though little is new, and their segment ends', async () => {
+    const config = {
+      ...compacted,
+      'min.cleanable.dirty.ratio': 1,
+      'max.compaction.lag.ms': HOUR_MS,
+      'segment.bytes': 1 << 20
+    }
+    const log = await openCompacted(disk, time, { config })
+    fill(log, ['a=1', 'a=2'])
+    await replicated(log)
+    time.nowMs += HOUR_MS
+    fill(log, ['b=1'])
+    await replicated(log)
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=1', 'a=2', 'b=1'])
+    time.nowMs += 1
+    fill(log, ['b=2'])
+    await replicated(log)
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=2', 'b=1', 'b=2'])
+  })
+
+  test('max.compaction.lag.ms: a log without further appends is compacted too', async () => {
+    const config = { ...compacted, 'max.compaction.lag.ms': HOUR_MS, 'segment.bytes': 1 << 20 }
+    const log = await openCompacted(disk, time, { config })
+    fill(log, ['a=1', 'a=2'])
+    await replicated(log)
+    const afterWaiting = async (ms: number): Promise<string[]> => {
+      time.nowMs += ms
+      await log.applyRetention()
+      await maintain(disk, time)
+      return left(log)
+    }
+    expect(await afterWaiting(HOUR_MS / 2)).toEqual(['a=1', 'a=2'])
+    expect(await afterWaiting(HOUR_MS)).toEqual(['a=2'])
+  })
+
+  test('min.cleanable.dirty.ratio: a log is compacted when more than that part of it is new', async () => {
+    const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0.4 } })
+    fill(log, ['a=1', 'b=1', 'c=1', 'z=1'])
+    await replicated(log)
+    await maintain(disk, time)
+    // Two of five segments are new: not more than that part.
+    fill(log, ['a=2', 'z=2'])
+    await replicated(log)
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['a=1', 'b=1', 'c=1', 'z=1', 'a=2', 'z=2'])
+    log.setConfig({ ...compacted, 'min.cleanable.dirty.ratio': 0.3 })
+    await maintain(disk, time)
+    expect(await left(log)).toEqual(['b=1', 'c=1', 'z=1', 'a=2', 'z=2'])
+  })
+
+  test('delete.retention.ms: a tombstone stays that long from the compaction on that leaves it alone', async () => {
+    const config = { ...compacted, 'delete.retention.ms': HOUR_MS, 'min.cleanable.dirty.ratio': 0 }
+    let log = await openCompacted(disk, time, { config })
+    const again = async (): Promise<string[]> => {
+      fill(log, ['last=1'])
+      await replicated(log)
+      await maintain(disk, time)
+      return left(log)
+    }
+    fill(log, ['a=1'])
+    put(log, ['a=', 'b=1'], {}, time.nowMs)
+    fill(log, ['last=1'])
+    time.nowMs += DAY_MS
+    expect(await again()).toEqual(['a=', 'b=1', 'last=1', 'last=1'])
+    const [batch] = [...batchesOf(await readAll(log))]
+    expect(hasDeleteHorizon(batch!.attributes)).toBe(true)
+    expect(batch!.baseTimestamp).toBe(time.nowMs + HOUR_MS)
+    time.nowMs += HOUR_MS - 2 * CHECK_MS
+    // How long it stays is written down: a restart changes nothing.
+    log = await openCompacted((disk = disk.crash()), time, { config })
+    expect(await again()).toContain('a=')
+    time.nowMs += 2 * CHECK_MS
+    expect(await again()).not.toContain('a=')
+    expect(await left(log)).toContain('b=1')
+  })
+
+  test('log.cleaner.enable: false turns compaction off', async () => {
+    const log = await openCompacted(disk, time, { 'log.cleaner.enable': false })
+    fill(log, ['a=1', 'a=2'])
+    await seal(log)
+    await maintain(disk, time)
+    expect((await left(log)).slice(0, 2)).toEqual(['a=1', 'a=2'])
+  })
+
+  test('log.cleaner.backoff.ms: logs are looked at that often, while there is a reason', async () => {
+    const log = await openCompacted(disk, time, { 'log.cleaner.backoff.ms': 10 * CHECK_MS })
+    fill(log, ['a=1', 'a=2'])
+    await seal(log)
+    for (let checks = 0; checks < 9; checks++) await maintain(disk, time)
+    expect((await left(log))[0]).toBe('a=1')
+    await maintain(disk, time)
+    expect((await left(log))[0]).toBe('a=2')
+  })
+
+  test('log.cleaner.io.max.bytes.per.second: compaction reads and writes no faster', async () => {
+    const log = await openCompacted(disk, time, { 'log.cleaner.io.max.bytes.per.second': 1000 })
+    fill(log, ['a=1', 'a=2', 'a=3', 'a=4'])
+    await seal(log)
+    let checks = 0
+    for (; (await left(log))[0] !== 'a=4'; checks++) await maintain(disk, time)
+    // Each of the four segments is read twice, and one is written.
+    expect(checks).toBeGreaterThanOrEqual(3)
+    expect(checks).toBeLessThan(10)
+  })
+})

@@ -1,0 +1,161 @@
+import { describe, expect, test } from '@jest/globals'
+import { memoryFileSystem } from '../../src/index.ts'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+
+async function diskWith(content: string) {
+  const disk = memoryFileSystem()
+  const file = await disk.open('/file', 'create')
+  await file.write([Buffer.from(content)], 0)
+  return { disk, file }
+}
+
+const contentOf = async (disk: ReturnType<typeof memoryFileSystem>): Promise<string | undefined> =>
+  (await disk.readFile('/file').catch(() => undefined))?.toString()
+
+describe('a power cut', () => {
+  test('loses a file whose name was not synced', async () => {
+    const { disk, file } = await diskWith('abc')
+    await file.sync()
+    expect(await contentOf(disk.crash())).toBeUndefined()
+  })
+
+  test('loses bytes that were not synced', async () => {
+    const { disk, file } = await diskWith('abc')
+    await disk.syncFolder('/')
+    expect(await contentOf(disk.crash())).toBe('')
+    const again = await diskWith('abc')
+    await again.file.sync()
+    await again.disk.syncFolder('/')
+    await again.file.write([Buffer.from('XYZ!')], 0)
+    expect(await contentOf(again.disk.crash())).toBe('abc')
+    expect(file).toBeDefined()
+  })
+
+  test('leaves zeros where a file was cut off and grew again', async () => {
+    const { disk, file } = await diskWith('abcdef')
+    await file.sync()
+    await disk.syncFolder('/')
+    await file.truncate(2)
+    await file.write([Buffer.from('Z')], 5)
+    await file.sync()
+    expect(await contentOf(disk.crash())).toBe('ab\0\0\0Z')
+  })
+
+  test('loses what a failed sync left behind, whatever syncs succeed afterwards', async () => {
+    const { disk, file } = await diskWith('abc')
+    await file.sync()
+    await disk.syncFolder('/')
+    await file.write([Buffer.from('def')], 3)
+    disk.intercept(({ kind }) => {
+      if (kind === 'sync') throw Object.assign(new Error('EIO'), { code: 'EIO' })
+    })
+    await expect(file.sync()).rejects.toThrow('EIO')
+    disk.intercept(undefined)
+    await file.write([Buffer.from('ghi')], 6)
+    await file.sync()
+    expect(await contentOf(disk.crash())).toBe('abc\0\0\0ghi')
+  })
+
+  test('undoes a rename, a removal and a truncation that were not synced', async () => {
+    const { disk, file } = await diskWith('abc')
+    await file.sync()
+    await disk.syncFolder('/')
+    await file.truncate(1)
+    await disk.rename('/file', '/other')
+    expect(await contentOf(disk.crash())).toBe('abc')
+  })
+
+  test('leaves a rename done or undone, never half', async () => {
+    const seen = new Set<string>()
+    for (let seed = 0; seed < 50; seed++) {
+      const { disk, file } = await diskWith('new')
+      await file.sync()
+      await disk.replaceFile('/target', 'old')
+      await disk.rename('/file', '/target')
+      const survivor = disk.crash({ random: seededRandom(seed) })
+      seen.add(`${await contentOf(survivor)} ${(await survivor.readFile('/target')).toString()}`)
+    }
+    expect(seen).toEqual(new Set(['new old', 'undefined new']))
+  })
+
+  test('may leave any beginning of what was not synced', async () => {
+    const seen = new Set<string | undefined>()
+    for (let seed = 0; seed < 200; seed++) {
+      const { disk, file } = await diskWith('abc')
+      await file.sync()
+      await disk.syncFolder('/')
+      await file.write([Buffer.from('def')], 3)
+      seen.add(await contentOf(disk.crash({ random: seededRandom(seed) })))
+    }
+    expect(seen).toEqual(new Set(['abc', 'abcd', 'abcde', 'abcdef']))
+  })
+
+  test('may lose sectors in the middle of what was not synced, but none that was', async () => {
+    let holes = 0
+    for (let seed = 0; seed < 100; seed++) {
+      const disk = memoryFileSystem()
+      const file = await disk.open('/file', 'create')
+      await file.write([Buffer.alloc(700, 1)], 0)
+      await file.sync()
+      await disk.syncFolder('/')
+      await file.write([Buffer.alloc(3000, 2)], 700)
+      const survivor = disk.crash({ random: seededRandom(seed), tear: 'sectors' })
+      const content = await survivor.readFile('/file')
+      expect(content.subarray(0, 700).equals(Buffer.alloc(700, 1))).toBe(true)
+      const hole = content.indexOf(0)
+      if (hole >= 0 && content.indexOf(2, hole) > 0) holes++
+    }
+    expect(holes).toBeGreaterThan(10)
+  })
+
+  test('loses nothing that the page cache keeps when only the process dies', async () => {
+    const { disk } = await diskWith('abc')
+    expect(await contentOf(disk.kill())).toBe('abc')
+  })
+
+  test('silences the old machine', async () => {
+    const { disk } = await diskWith('abc')
+    disk.crash()
+    const answer = await Promise.race([
+      disk.readFile('/file'),
+      new Promise((resolve) => setImmediate(resolve, 'silence'))
+    ])
+    expect(answer).toBe('silence')
+  })
+})
+
+test('a sync takes no longer when the file has grown', async () => {
+  const { file } = await diskWith('')
+  const page = Buffer.alloc(4096, 'x')
+  /** The shortest time of five for a hundred pages: on a busy machine, others take a part of the rest. */
+  const appendAndSync = async (from: number): Promise<number> => {
+    const times: number[] = []
+    for (let first = from; first < from + 500; first += 100) {
+      const startMs = performance.now()
+      for (let at = first; at < first + 100; at++) {
+        await file.write([page], at * page.length)
+        await file.sync()
+      }
+      times.push(performance.now() - startMs)
+    }
+    return Math.min(...times)
+  }
+  await appendAndSync(0)
+  const small = await appendAndSync(500)
+  await file.write([Buffer.alloc(64 << 20)], 1_000 * page.length)
+  await file.sync()
+  const large = await appendAndSync(20_000)
+  // A copy of the whole file takes a hundred times as long.
+  expect(large).toBeLessThan(20 * small + 40)
+})
+
+test('a new folder never has the files of an earlier one of its name', async () => {
+  const disk = memoryFileSystem()
+  await disk.makeFolder('/log')
+  await disk.replaceFile('/log/file', 'abc')
+  await disk.rename('/log', '/aside')
+  await disk.syncFolder('/')
+  await disk.makeFolder('/log')
+  const after = disk.crash()
+  expect([await after.list('/log'), await after.list('/aside')]).toEqual([[], ['file']])
+})

@@ -1,0 +1,75 @@
+import { Offset, TimestampMs } from '@gregor/base'
+import { countDeletable, type LocalSegment, localRetention, type LogConfig } from '@gregor/log'
+import type { UploadHold } from '../reports.ts'
+import type { Link } from './chain.ts'
+
+/** A log over both tiers. */
+export interface TwoTiers {
+  readonly config: LogConfig
+  /** Without gaps from the log start up to `tierEndOffset`. */
+  readonly chain: readonly Link[]
+  readonly tierEndOffset: number
+  readonly segments: readonly LocalSegment[]
+  readonly nowMs: number
+}
+
+/** As if all its records were of one size. */
+const bytesOfPart = (
+  bytes: number,
+  whole: { baseOffset: number; endOffset: number },
+  from: number,
+  to: number
+): number => Math.round((bytes * (to - from)) / Math.max(1, whole.endOffset - whole.baseOffset))
+
+/** The segments that the tier lacks, each with the bytes that it lacks. */
+export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments' | 'tierEndOffset'>): LocalSegment[] {
+  return segments
+    .filter(({ endOffset }) => endOffset > tierEndOffset)
+    .map((segment) => {
+      const from = Math.max(segment.baseOffset, tierEndOffset)
+      return { ...segment, sizeBytes: bytesOfPart(segment.sizeBytes, segment, from, segment.endOffset) }
+    })
+}
+
+/** Where retention lets the log start. Records that both tiers have count once (kafka#22661). */
+export function retainedFrom(
+  log: TwoTiers,
+  bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }
+): Offset {
+  const cold = log.chain.map(({ object, fromOffset, endOffset }, index) => ({
+    sizeBytes: bytesOfPart(object.recordBytes, object, index === 0 ? object.baseOffset : fromOffset, endOffset),
+    endOffset: Offset(endOffset),
+    largestTimestampMs: TimestampMs(object.maxTimestampMs)
+  }))
+  const ages = [...cold, ...onlyLocal(log).map((segment) => ({ ...segment, largestTimestampMs: timeOf(segment) }))]
+  const count = countDeletable(ages, { ...bounds, config: log.config, nowMs: TimestampMs(log.nowMs) })
+  return Offset(Math.max(bounds.logStartOffset, ages[count - 1]?.endOffset ?? 0))
+}
+
+const timeOf = ({ maxTimestampMs, createdMs }: LocalSegment): TimestampMs =>
+  maxTimestampMs >= 0 ? maxTimestampMs : createdMs
+
+/** The segment to upload now. All its records are committed, and no transaction among them is open. */
+export function nextUpload(log: TwoTiers, lastStableOffset: number): LocalSegment | undefined {
+  const isDue = uploadHold(log, lastStableOffset) === 'due'
+  return isDue ? log.segments.find(({ endOffset }) => endOffset > log.tierEndOffset) : undefined
+}
+
+/** Undefined = the tier has all closed segments. */
+export function uploadHold(log: Omit<TwoTiers, 'chain'>, lastStableOffset: number): UploadHold | undefined {
+  const { config, segments, tierEndOffset, nowMs } = log
+  const at = segments.findIndex(({ endOffset }) => endOffset > tierEndOffset)
+  const segment = segments[at]
+  if (segment?.isClosed !== true) return undefined
+  if (config['remote.log.copy.disable']) return 'copy-disabled'
+  const lagOf = (unit: 'ms' | 'bytes'): number => {
+    const own = config[`remote.copy.lag.${unit}`]
+    const lag = own >= 0 ? own : localRetention(config)[`retention.${unit}`]
+    return lag >= 0 ? lag : Infinity
+  }
+  // A record that is dated in the future must not keep its segment from the tier (KAFKA-20609).
+  const ageMs = Math.max(0, nowMs - (timeOf(segment) > nowMs ? segment.createdMs : timeOf(segment)))
+  const newerBytes = segments.slice(at + 1).reduce((bytes, { sizeBytes }) => bytes + sizeBytes, 0)
+  if (ageMs < lagOf('ms') && newerBytes < lagOf('bytes')) return 'copy-lag'
+  return segment.endOffset > lastStableOffset ? 'uncommitted' : 'due'
+}

@@ -1,0 +1,64 @@
+import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfThere } from './bucket.ts'
+
+/** The one object that says whose a prefix is. Two clusters in one prefix would delete each other's objects. */
+export interface Marker {
+  /** The id of the cluster that may write and delete there. */
+  readonly owner: string
+  /** The folder of its objects: the id of the first owner. It stays when another cluster takes the prefix over. */
+  readonly root: string
+}
+
+/** A prefix of a whole bucket, as `gregor.tier.prefix` names it. */
+export interface BucketPlace {
+  readonly bucket: Bucket
+  readonly prefix: string
+}
+
+/** Empty, or ending with one slash. */
+export const folderOf = (prefix: string): string => prefix.replace(/^\/+/, '').replace(/(?<=[^/])\/*$/, '/')
+
+const markerKey = (prefix: string): string => `${folderOf(prefix)}gregor-cluster.json`
+
+/** Undefined = no cluster has used the prefix. */
+export async function readMarker({ bucket, prefix }: BucketPlace): Promise<Marker | undefined> {
+  const key = markerKey(prefix)
+  const bytes = await getIfThere(bucket, key)
+  if (bytes === undefined) return undefined
+  const marker = parseMarker(bytes.toString())
+  if (marker !== undefined) return marker
+  throw new BucketError(
+    'forbidden',
+    `the object ${key} does not name a cluster. Put back its earlier content, or set gregor.tier.prefix to an unused prefix`
+  )
+}
+
+/** Writes the marker unless there is one. Resolves with the one that holds. */
+export async function claimPrefix(place: BucketPlace, wanted: Marker): Promise<Marker> {
+  const found = await readMarker(place)
+  if (found !== undefined) return found
+  try {
+    await writeMarker(place, wanted, { ifAbsent: true })
+  } catch (error) {
+    if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
+    else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
+  }
+  // Also after a success: a store that ignores the condition keeps the last of several writes.
+  const winner = await readMarker(place)
+  if (winner !== undefined) return winner
+  throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by somebody else`)
+}
+
+export function writeMarker(place: BucketPlace, { owner, root }: Marker, options = { ifAbsent: false }): Promise<void> {
+  const text = `${JSON.stringify({ owner, root })}\n`
+  return place.bucket.put(markerKey(place.prefix), bodyOf(Buffer.from(text)), options)
+}
+
+function parseMarker(text: string): Marker | undefined {
+  const isId = (id: unknown): id is string => typeof id === 'string' && /^[^/]+$/.test(id)
+  try {
+    const { owner, root } = JSON.parse(text) as Record<string, unknown>
+    return isId(owner) && isId(root) ? { owner, root } : undefined
+  } catch {
+    return undefined
+  }
+}

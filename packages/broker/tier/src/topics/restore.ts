@@ -1,0 +1,124 @@
+import type { TopicId } from '@gregor/base'
+import { leftoverOf } from '@gregor/metadata'
+import type { Bucket } from '../bucket.ts'
+import { DamagedObjectError } from '../core/footer.ts'
+import { folderOf } from '../marker.ts'
+import { bringBack } from './bring-back.ts'
+import { notedTopics, readNote, readSign, type SignOfLife, type TopicNote } from './notes.ts'
+import type { TopicPorts } from './ports.ts'
+import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
+
+/** Nothing was changed. Its message says what to do. */
+class RestoreRefusedError extends Error {
+  override readonly name = 'RestoreRefusedError'
+}
+
+/** A sign that is older is that of a lost cluster, even if the clocks differ. */
+const LONG_SILENT_MS = 5 * 60_000
+/** A cluster that lives may miss a sign, and need this time for a new controller. */
+const FAILOVER_MS = 10_000
+const LOOK_EVERY_MS = 1000
+
+interface Noted {
+  readonly topicId: TopicId
+  readonly note: TopicNote
+}
+
+/** Makes the topics anew that the bucket has, and takes the prefix over. A second call does what the first has left. */
+export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
+  const place = checkPlace(ports, request.from)
+  const found = await ports.prefix.look()
+  const { noted, damaged } = found === undefined ? { noted: [], damaged: [] } : await readNotes(found.bucket)
+  if (found === undefined || noted.length + damaged.length === 0) {
+    throw new RestoreRefusedError(
+      `${place} has no topics. Start the brokers with the gregor.tier.bucket and gregor.tier.prefix of the lost cluster.`
+    )
+  }
+  const { bucket, marker } = found
+  const wanted = request.topics.length === 0 ? noted : [...new Set(request.topics.map((name) => find(noted, name)))]
+  const formerCluster = marker.owner === ports.controller.image.clusterId ? null : marker.owner
+  const sign = formerCluster === null ? undefined : await readSign(bucket)
+  if (formerCluster !== null && !request.dryRun) {
+    if (sign !== undefined && !request.force && (await isAlive(ports, bucket, sign))) {
+      throw new RestoreRefusedError(
+        `The cluster ${formerCluster} still runs, and uses ${place}. Stop it first. With --force it loses the bucket, and all records that are only there.`
+      )
+    }
+    await ports.prefix.takeOver()
+  }
+  const topics = request.topics.length === 0 ? damaged : []
+  for (const one of wanted) topics.push(await restoreTopic(ports, one, { ...request, bucket }))
+  topics.sort((left, right) => (left.name < right.name ? -1 : Number(left.name > right.name)))
+  return { formerCluster, lastSeenMs: sign?.writtenMs ?? null, topics, otherTopics: sign?.otherTopics ?? null }
+}
+
+/** Returns the URL of the cluster's prefix. */
+function checkPlace({ config: { values } }: TopicPorts, from: string): string {
+  const [name, ...folders] = from.replace(/^s3:\/\//, '').split('/')
+  const [folder, own] = [folderOf(folders.join('/')), folderOf(values['gregor.tier.prefix'])]
+  const place = `s3://${values['gregor.tier.bucket']}/${own}`.slice(0, -1)
+  if (name === values['gregor.tier.bucket'] && (folder === '' || folder === own)) return place
+  throw new RestoreRefusedError(
+    `This cluster uses ${place}, and the records stay where they are. To restore from ${from}, start all its nodes with that gregor.tier.bucket and gregor.tier.prefix.`
+  )
+}
+
+/** Of topics with the same name, the one that had it last comes first. */
+async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; readonly damaged: RecoveredTopic[] }> {
+  const noted: Noted[] = []
+  const damaged: RecoveredTopic[] = []
+  for (const topicId of await notedTopics(bucket)) {
+    try {
+      const note = await readNote(bucket, topicId)
+      if (note !== undefined) noted.push({ topicId, note })
+    } catch (error) {
+      damaged.push(failure({ name: topicId, topicId }, error))
+    }
+  }
+  const endOf = ({ note }: Noted): number => note.deletedMs ?? Number.MAX_SAFE_INTEGER
+  noted.sort((left, right) => endOf(right) - endOf(left) || right.note.writtenMs - left.note.writtenMs)
+  return { noted, damaged }
+}
+
+function find(noted: readonly Noted[], name: string): Noted {
+  const found = noted.find(({ topicId, note }) => note.name === name || topicId === name)
+  if (found !== undefined) return found
+  throw new RestoreRefusedError(`The bucket has no topic ${name}. With --dry-run and no names you see what it has.`)
+}
+
+async function isAlive({ clock, scheduler }: TopicPorts, bucket: Bucket, sign: SignOfLife): Promise<boolean> {
+  if (clock.wallMs() - sign.writtenMs > LONG_SILENT_MS) return false
+  const untilMs = clock.monotonicMs() + Math.min(2 * sign.everyMs + FAILOVER_MS, LONG_SILENT_MS)
+  while (clock.monotonicMs() < untilMs) {
+    await new Promise<void>((resolve) => scheduler.after(LOOK_EVERY_MS, resolve))
+    if ((await readSign(bucket))?.writtenMs !== sign.writtenMs) return true
+  }
+  return false
+}
+
+async function restoreTopic(
+  ports: TopicPorts,
+  { topicId, note }: Noted,
+  request: RestoreRequest & { readonly bucket: Bucket }
+): Promise<RecoveredTopic> {
+  const { image, client } = ports.controller
+  const { deletedMs, writtenMs: _, ...manifest } = note
+  const topic = { name: note.name, topicId, partitions: [], remarks: [] }
+  if (image.topics.has(topicId)) return { ...topic, outcome: 'exists' }
+  const leftover = leftoverOf(image, topicId)
+  if (request.topics.length === 0 && (deletedMs !== undefined || leftover !== undefined)) {
+    // Otherwise its objects would stay for ever.
+    const refusal = request.dryRun ? undefined : await client.changeTier({ kind: 'keep', topicId, manifest })
+    return refusal === undefined
+      ? { ...topic, outcome: 'deleted' }
+      : { ...topic, outcome: 'failed', remarks: [`${refusal}.`] }
+  }
+  const kept = leftover?.state === 'kept' ? leftover : undefined
+  return bringBack(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
+}
+
+/** Damage concerns one topic. A bucket that fails ends the restore. */
+function failure({ name, topicId }: Pick<RecoveredTopic, 'name' | 'topicId'>, error: unknown): RecoveredTopic {
+  if (!(error instanceof DamagedObjectError)) throw error
+  return { name, topicId, outcome: 'failed', remarks: [`In the bucket, ${error.message}.`], partitions: [] }
+}

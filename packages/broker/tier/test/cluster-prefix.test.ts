@@ -1,0 +1,104 @@
+import { describe, expect, test } from '@jest/globals'
+import { ManualTime } from '../../../../test/support/manual-time.ts'
+import { bodyOf, type Bucket, BucketError, ConditionRefusedError, listAll } from '../src/bucket.ts'
+import { ClusterPrefix } from '../src/cluster-prefix.ts'
+import { probeConditionalWrites } from '../src/conditional-writes.ts'
+import { MemoryBucket } from '../src/memory-bucket.ts'
+
+const body = bodyOf(Buffer.from('x'))
+
+function world() {
+  const bucket = new MemoryBucket()
+  const clock = new ManualTime()
+  const nodeOf = (id: string | undefined, prefix = 'team'): ClusterPrefix =>
+    new ClusterPrefix({ bucket, prefix, clock, clusterId: () => id })
+  return { bucket, clock, nodeOf }
+}
+
+describe('the prefix of a cluster', () => {
+  test.each([
+    ['', ''],
+    ['team', 'team/'],
+    ['/a/b//', 'a/b/']
+  ])('"%s" has the marker, and the objects in the folder of the cluster', async (prefix, folder) => {
+    const { bucket, nodeOf } = world()
+    bucket.pageSize = 1
+    const own = nodeOf('A', prefix).bucket
+    await Promise.all([own.put('t/1', body), own.put('t/2', body)])
+    expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => folder + key))
+    expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
+  })
+
+  test('of two clusters that claim it at once one gets it, with all its nodes', async () => {
+    const { nodeOf } = world()
+    const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
+    expect(claims).toMatchObject([
+      { value: 'A' },
+      {
+        reason: { fault: 'forbidden', message: expect.stringContaining('team/ of the bucket belongs to the cluster A') }
+      },
+      { value: 'A' }
+    ])
+  })
+
+  test('a write of the marker that is repeated after a lost answer finds itself', async () => {
+    const { bucket, nodeOf } = world()
+    bucket.intercept = ({ kind }, perform) => Promise.resolve(kind === 'put' && perform()).then(perform)
+    expect(await nodeOf('A').claim()).toBe('A')
+  })
+
+  test('nothing is written before the cluster has an id, or while the marker cannot be read', async () => {
+    const { bucket, nodeOf } = world()
+    await expect(nodeOf(undefined).bucket.put('k', body)).rejects.toThrow('no id yet')
+    const node = nodeOf('A')
+    const { intercept } = bucket
+    bucket.intercept = (call, perform) =>
+      call.kind === 'get' ? Promise.reject(new BucketError('unavailable', 'away')) : intercept(call, perform)
+    await expect(node.bucket.put('k', body)).rejects.toThrow('away')
+    expect(bucket.objects.size).toBe(0)
+    bucket.intercept = intercept
+    bucket.objects.set('team/gregor-cluster.json', Buffer.from('null'))
+    await expect(node.bucket.put('k', body)).rejects.toThrow('does not name a cluster')
+    bucket.objects.clear()
+    expect(await node.claim()).toBe('A')
+  })
+
+  test('a cluster that takes it over has the objects, and the earlier owner is refused within a minute', async () => {
+    const { bucket, clock, nodeOf } = world()
+    const [lost, heir] = [nodeOf('A'), nodeOf('B')]
+    await lost.bucket.put('k', body)
+    await expect(heir.bucket.get('k')).rejects.toThrow('gregor restore')
+    await heir.takeOver()
+    expect(String(await nodeOf('B').bucket.get('k'))).toBe('x')
+    clock.nowMs += 60_000
+    await expect(lost.bucket.delete('k')).rejects.toThrow('belongs to the cluster B')
+
+    bucket.objects.delete('team/gregor-cluster.json')
+    expect(await heir.claim()).toBe('A')
+    expect((await lost.look())?.marker).toEqual({ owner: 'B', root: 'A' })
+  })
+})
+
+describe.each(['supported', 'refused', 'ignored'])('a store in which conditional writes are %s', (behavior) => {
+  function store() {
+    const made = world()
+    const put: Bucket['put'] = made.bucket.put.bind(made.bucket)
+    made.bucket.put = (key, content, options) =>
+      options?.ifAbsent === true && behavior === 'refused'
+        ? Promise.reject(new ConditionRefusedError('not implemented'))
+        : put(key, content, { ifAbsent: options?.ifAbsent === true && behavior === 'supported' })
+    return made
+  }
+
+  test('is recognized by the probe, which leaves no object', async () => {
+    const { bucket } = store()
+    expect(await probeConditionalWrites(bucket, 'probe')).toBe(behavior)
+    expect(bucket.objects.size).toBe(0)
+  })
+
+  test('gives a prefix to only one of two clusters that claim it together', async () => {
+    const { nodeOf } = store()
+    const claims = await Promise.allSettled(['A', 'B'].map((id) => nodeOf(id).claim()))
+    expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])
+  })
+})

@@ -1,0 +1,5 @@
+export { type AclOptions, addAcls, createAcls, deleteAcls, removeAcls } from './alter.ts'
+export { checkAccess, reasonOf } from './check.ts'
+export { listAcls } from './list.ts'
+export { withoutAuthorizer } from './read.ts'
+export { operationOf, operationText, principalOf, type ResourceOptions, resourceText } from './words.ts'

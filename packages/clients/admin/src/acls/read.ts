@@ -1,0 +1,57 @@
+import { checked } from '@gregor/client'
+import {
+  type Acl,
+  type AclFilter,
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType
+} from '@gregor/metadata/acls'
+import { ErrorCode } from '@gregor/protocol'
+import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
+import type { Session } from '../session.ts'
+
+/** Every ACL. */
+export const anyAcl: AclFilter = {
+  resourceType: AclResourceType.any,
+  resourceName: null,
+  patternType: AclPatternType.any,
+  principal: null,
+  host: null,
+  operation: AclOperation.any,
+  permission: AclPermission.any
+}
+
+/** A filter as requests have it. */
+export function askedAcls(filter: AclFilter) {
+  return {
+    resourceTypeFilter: filter.resourceType,
+    resourceNameFilter: filter.resourceName,
+    patternTypeFilter: filter.patternType,
+    principalFilter: filter.principal,
+    hostFilter: filter.host,
+    operation: filter.operation,
+    permissionType: filter.permission
+  }
+}
+
+/** The ACLs that match a filter; undefined when the cluster has no authorizer. */
+export async function readAcls({ cluster }: Session, filter: AclFilter): Promise<readonly Acl[] | undefined> {
+  const connection = await cluster.any()
+  const { errorCode, errorMessage, resources } = await connection.request(DescribeAclsApi, askedAcls(filter))
+  if (errorCode === ErrorCode.SECURITY_DISABLED) return undefined
+  checked(errorCode, 'the ACLs', errorMessage)
+  return resources.flatMap(({ resourceType, resourceName, patternType, acls }) =>
+    acls.map(({ permissionType: permission, ...acl }) => ({
+      ...acl,
+      resourceType,
+      resourceName,
+      patternType,
+      permission
+    }))
+  )
+}
+
+/** What a cluster without an authorizer says. */
+export const withoutAuthorizer =
+  'The cluster has no authorizer: everything is allowed. authorizer.class.name in the config of the brokers sets one.'

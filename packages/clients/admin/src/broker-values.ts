@@ -1,0 +1,19 @@
+import { type Cluster, CommandError } from '@gregor/client'
+import { configsOf, resourceText } from './configs/resources.ts'
+
+/** The configs of a broker that are in `keys` and have a value. None when they cannot be read. */
+export async function brokerValues<Key extends string>(
+  cluster: Cluster,
+  id: number,
+  keys: readonly Key[]
+): Promise<ReadonlyMap<Key, string>> {
+  const resource = { kind: 'broker', name: String(id) } as const
+  try {
+    const entries = (await configsOf(cluster, [resource], keys)).get(resourceText(resource)) ?? []
+    return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name as Key, value]])))
+  } catch (error) {
+    // A fenced broker is missing in the metadata.
+    if (error instanceof CommandError) return new Map()
+    throw error
+  }
+}

@@ -1,0 +1,128 @@
+import { CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import type { Session } from '../session.ts'
+import { balanceReport } from '../controller-report.ts'
+import { copySizes } from '../moves/copy-sizes.ts'
+import { logSizes } from '../moves/log-sizes.ts'
+import { type Move, movesOf } from '../moves/moves.ts'
+import { isDraining } from './draining.ts'
+import { knownBroker } from './known.ts'
+
+/** A replica that cannot leave its broker now. */
+export interface StuckReplica extends TopicPartition {
+  /** A clause that begins with the name of the partition. */
+  readonly reason: string
+}
+
+/** How far a broker is with giving its replicas away. */
+export interface DrainStatus {
+  readonly broker: number
+  readonly state: 'draining' | 'drained' | 'not draining'
+  /** Whether it runs. */
+  readonly up: boolean
+  readonly replicas: number
+  /** What others have to copy still, as far as brokers report the sizes. */
+  readonly bytes: number
+  /** How many of the replicas move now, and are not stuck. */
+  readonly moving: number
+  readonly stuck: readonly StuckReplica[]
+}
+
+interface LeftPartition extends TopicPartition {
+  readonly leader: number
+  readonly replicas: readonly number[]
+  readonly move: Move | undefined
+}
+
+/** What a broker still has. `reasonsOf` tells why replicas have no place elsewhere. */
+export async function drainStatus(
+  { cluster }: Session,
+  id: number,
+  reasonsOf: () => Promise<readonly StuckReplica[]>
+): Promise<DrainStatus> {
+  const broker = await knownBroker(cluster, id)
+  const draining = await isDraining(cluster, broker)
+  const moves = await movesOf(cluster)
+  const { topics, brokers } = await cluster.metadata(null)
+  const live = new Set(brokers.map(({ nodeId }) => nodeId))
+  const left = topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ replicaNodes }) => replicaNodes.includes(id))
+      .map(({ partitionIndex, leaderId, replicaNodes }): LeftPartition => {
+        const place = { topic: name ?? '', partition: partitionIndex }
+        return { ...place, leader: leaderId, replicas: replicaNodes, move: moves.get(partitionText(place)) }
+      })
+  )
+  const seen = left.flatMap((partition) => obstacleOf(partition, { id, live }) ?? [])
+  const isStuck = new Set(seen.map(partitionText))
+  const others = left.filter((partition) => !isStuck.has(partitionText(partition)))
+  const waiting = new Set(others.filter(({ move }) => move?.removing.includes(id) !== true).map(partitionText))
+  const told = draining && waiting.size > 0 ? await reasonsOf() : []
+  const stuck = [...seen, ...told.filter((replica) => waiting.has(partitionText(replica)))]
+  const bytes = await bytesLeft(cluster, left, broker.fenced ? undefined : id)
+  const state = !draining ? 'not draining' : left.length === 0 ? 'drained' : 'draining'
+  return {
+    broker: id,
+    state,
+    up: !broker.fenced,
+    replicas: left.length,
+    bytes,
+    moving: others.length - waiting.size,
+    stuck
+  }
+}
+
+/** What can be seen without the controller: who would have to copy from whom. */
+function obstacleOf(
+  partition: LeftPartition,
+  { id, live }: { readonly id: number; readonly live: ReadonlySet<number> }
+): StuckReplica | undefined {
+  const { topic, leader, replicas, move } = partition
+  const name = partitionText(partition)
+  const others = replicas.filter((broker) => broker !== id && move?.adding.includes(broker) !== true)
+  const stuck = (reason: string): StuckReplica => ({ topic, partition: partition.partition, reason })
+  if (leader < 0 && others.length === 0) {
+    return stuck(
+      `${name} has its only copy on broker ${id}, which is down: start it, or give its records up with \`gregor brokers remove ${id} --accept-loss\``
+    )
+  }
+  if (leader < 0) return stuck(`${name} has no leader: \`gregor why ${name}\` shows which broker must come back`)
+  const away = move?.adding.filter((broker) => !live.has(broker)) ?? []
+  return away.length === 0 ? undefined : stuck(`${name} moves to broker ${away.join(', ')}, which is down: start it`)
+}
+
+/** `source`: the broker that they leave; undefined when it is down, and the leaders tell their sizes. */
+async function bytesLeft(
+  cluster: Session['cluster'],
+  left: readonly LeftPartition[],
+  source: number | undefined
+): Promise<number> {
+  const sourceOf = ({ leader }: LeftPartition): number => source ?? leader
+  const sizes = await logSizes(
+    cluster,
+    left.flatMap((partition) =>
+      [sourceOf(partition), ...(partition.move?.adding ?? [])]
+        .filter((broker) => broker >= 0)
+        .map((broker) => [broker, partition] as const)
+    )
+  )
+  const toCopy = await copySizes(cluster, left)
+  return left.reduce((sum, partition) => {
+    const copied = partition.move?.adding.map((broker) => sizes(broker, partition) ?? 0) ?? []
+    const bytes =
+      toCopy(partition, sizes(sourceOf(partition), partition) ?? 0) - Math.min(...(copied.length === 0 ? [0] : copied))
+    return sum + Math.max(bytes, 0)
+  }, 0)
+}
+
+/** Why the controller finds no place for replicas of a broker. None when its admin server cannot be asked. */
+export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
+  try {
+    const { stuck } = await balanceReport(session)
+    return stuck
+      .filter(({ broker }) => broker === id)
+      .map(({ topic, partition, text }) => ({ topic, partition, reason: text }))
+  } catch (error) {
+    if (error instanceof CommandError) return []
+    throw error
+  }
+}

@@ -1,0 +1,6 @@
+export { drainBroker, type DrainOptions } from './drain.ts'
+export { drainStatus, reasonsOfController } from './drain-status.ts'
+export { drainText } from './drain-text.ts'
+export { isDraining, setDraining } from './draining.ts'
+export { knownBroker, type KnownBroker, knownBrokers } from './known.ts'
+export { removeBroker, type RemoveOptions } from './remove.ts'

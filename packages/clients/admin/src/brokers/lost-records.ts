@@ -1,0 +1,108 @@
+import { byTopic, checked, type Cluster, CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
+import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
+import { movesOf } from '../moves/moves.ts'
+import { topicStates } from '../topics/partitions.ts'
+import { knownBrokers } from './known.ts'
+
+/** A partition without a leader, because brokers that are down have records that no other broker has. */
+export interface LostRecords extends TopicPartition {
+  readonly replicas: readonly number[]
+  /** Running brokers with a part of the records. None: all would be lost. */
+  readonly incomplete: readonly number[]
+  /** Other brokers that have all records, and are down, too. */
+  readonly complete: readonly number[]
+}
+
+/** What is lost if a broker that is down never comes back. */
+export async function lostRecords(cluster: Cluster, id: number): Promise<LostRecords[]> {
+  const { topics } = await cluster.metadata(null)
+  const waiting = topics.filter(({ partitions }) =>
+    partitions.some(({ leaderId, replicaNodes }) => leaderId < 0 && replicaNodes.includes(id))
+  )
+  if (waiting.length === 0) return []
+  const { brokers } = await knownBrokers(cluster)
+  const running = new Set(brokers.filter(({ fenced }) => !fenced).map((broker) => broker.id))
+  const moves = await movesOf(cluster)
+  const states = await topicStates(
+    cluster,
+    waiting.map(({ name }) => name ?? '')
+  )
+  return states.flatMap(({ name: topic, partitions }) =>
+    partitions
+      .filter(({ leader, replicas }) => leader < 0 && replicas.includes(id))
+      .map(({ partition, replicas: all, isr, elr, lastKnownElr }): LostRecords => {
+        const adding = moves.get(partitionText({ topic, partition }))?.adding ?? []
+        const replicas = all.filter((broker) => !adding.includes(broker))
+        const complete = new Set([...isr, ...(elr ?? []), ...(lastKnownElr ?? [])])
+        return {
+          topic,
+          partition,
+          replicas,
+          incomplete: replicas.filter((broker) => running.has(broker)),
+          complete: replicas.filter((broker) => broker !== id && complete.has(broker) && !running.has(broker))
+        }
+      })
+  )
+}
+
+/** `orders-0: all records`. */
+export function lossText(lost: LostRecords): string {
+  const { incomplete, complete } = lost
+  const what =
+    incomplete.length === 0 ? 'all records' : `the records that broker ${incomplete.join(', ')} has not copied`
+  const hope = complete.length === 0 ? '' : `; broker ${complete.join(', ')} has them, too: start it first if you can`
+  return `${partitionText(lost)}: ${what}${hope}`
+}
+
+/** Gives partitions leaders that lack the lost records: a replica that runs, or else an empty one on another broker. */
+export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
+  const connection = await cluster.any()
+  const { brokers } = await knownBrokers(cluster)
+  const running = brokers.filter((broker) => !broker.fenced && broker.id !== id).map((broker) => broker.id)
+  const gone = lost.filter(({ incomplete }) => incomplete.length === 0)
+  if (gone.length > 0) {
+    const topics = byTopic(gone).map(({ name, items }) => ({
+      name,
+      partitions: items.map(({ partition, replicas }) => ({
+        partitionIndex: partition,
+        replicas: newReplicas(replicas, running, partition)
+      }))
+    }))
+    const { errorCode, errorMessage, responses } = await connection.request(AlterPartitionReassignmentsApi, {
+      timeoutMs: requestMs,
+      topics
+    })
+    checked(errorCode, 'new replicas', errorMessage)
+    for (const { name, partitions } of responses) {
+      for (const one of partitions) checked(one.errorCode, `${name}-${one.partitionIndex}`, one.errorMessage)
+    }
+  }
+  const { errorCode, replicaElectionResults } = await connection.request(ElectLeadersApi, {
+    electionType: unclean,
+    topicPartitions: byTopic(lost).map(({ name, items }) => ({
+      topic: name,
+      partitions: items.map(({ partition }) => partition)
+    })),
+    timeoutMs: requestMs
+  })
+  checked(errorCode, 'the election of leaders')
+  for (const { topic, partitionResult } of replicaElectionResults) {
+    for (const { partitionId, errorCode: code, errorMessage } of partitionResult) {
+      if (code !== ErrorCode.ELECTION_NOT_NEEDED) checked(code, `${topic}-${partitionId}`, errorMessage)
+    }
+  }
+}
+
+/** Running brokers take the places of those that are down, as far as there are any. Partitions begin with different ones. */
+function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
+  if (running.length === 0) throw new CommandError('no other broker runs that could lead the partitions')
+  const start = partition % running.length
+  const free = [...running.slice(start), ...running.slice(0, start)]
+  return replicas.map((broker) => free.shift() ?? broker)
+}
+
+/** Kafka's code for an election in which any replica may win. */
+const unclean = 1
+const requestMs = 30_000

@@ -1,0 +1,11 @@
+export { alterConfigs, applyConfigs, checkConfigs, type ConfigChange } from './alter.ts'
+export {
+  type ConfigEntry,
+  configsOf,
+  connectionFor,
+  requestName,
+  type Resource,
+  type ResourceKind,
+  resourceText,
+  sourceText
+} from './resources.ts'

@@ -1,0 +1,101 @@
+import { checked, type Cluster, type Connection, usageError } from '@gregor/client'
+import { DescribeConfigsApi, type DescribeConfigsResourceResult } from '@gregor/protocol/messages/describe-configs'
+
+export type ResourceKind = 'topic' | 'broker' | 'group'
+
+/** A resource with configs. The broker `default` stands for the defaults of all brokers. */
+export interface Resource {
+  readonly kind: ResourceKind
+  readonly name: string
+}
+
+export interface ConfigEntry {
+  readonly name: string
+  /** Null for a secret or an empty value. */
+  readonly value: string | null
+  readonly source: ConfigSource
+  readonly readOnly: boolean
+  readonly sensitive: boolean
+  /** Set when the broker reports that the value has no effect. */
+  readonly withoutEffect?: true
+}
+
+/** Kafka's codes for resource types in config requests. */
+const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
+
+/** Kafka's codes for the source of a value (KIP-226), in words. */
+const sources = {
+  1: 'topic',
+  2: 'broker',
+  3: 'all brokers',
+  4: 'properties file',
+  5: 'default',
+  6: 'broker logger',
+  8: 'group'
+} as const
+type ConfigSource = (typeof sources)[keyof typeof sources] | 'unknown'
+
+export const sourceText = (code: number): ConfigSource => sources[code as keyof typeof sources] ?? 'unknown'
+
+/** The resource as requests name it. */
+export function requestName({ kind, name }: Resource): {
+  readonly resourceType: number
+  readonly resourceName: string
+} {
+  return { resourceType: resourceTypes[kind], resourceName: kind === 'broker' && name === 'default' ? '' : name }
+}
+
+export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
+
+/** The broker to ask: a broker itself for its own configs, any for others. Throws when the name is invalid. */
+export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
+  if (kind !== 'broker' || name === 'default') return cluster.any()
+  if (!/^\d{1,10}$/.test(name)) throw usageError(`broker ${name}: expected the id of a broker, or "default"`)
+  return cluster.broker(Number(name))
+}
+
+/** The configs of resources, all or those in `keys`, by `resourceText`. Topics and groups share one request. */
+export async function configsOf(
+  cluster: Cluster,
+  resources: readonly Resource[],
+  keys: readonly string[] | null = null
+): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
+  const found = new Map<string, readonly ConfigEntry[]>()
+  const shared = resources.filter(({ kind }) => kind !== 'broker')
+  const requests = [
+    ...(shared.length > 0 ? [shared] : []),
+    ...resources.filter((it) => it.kind === 'broker').map((it) => [it])
+  ]
+  for (const wanted of requests) {
+    const connection = await connectionFor(cluster, wanted[0]!)
+    const { results } = await connection.request(DescribeConfigsApi, {
+      resources: wanted.map((resource) => ({ ...requestName(resource), configurationKeys: keys })),
+      includeSynonyms: false,
+      includeDocumentation: true
+    })
+    for (const [index, { errorCode, errorMessage, configs }] of results.entries()) {
+      const name = resourceText(wanted[index]!)
+      checked(errorCode, name, errorMessage)
+      found.set(
+        name,
+        configs.map(entryOf).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      )
+    }
+  }
+  return found
+}
+
+function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
+  return {
+    name: config.name,
+    value: config.value,
+    source: sourceText(config.configSource),
+    readOnly: config.readOnly,
+    sensitive: config.isSensitive,
+    ...(isIdle(config) && { withoutEffect: true })
+  }
+}
+
+/** By the words with which a broker documents such a key. */
+const isIdle = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
+  sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

@@ -1,0 +1,1 @@
+export { endOffsets, found, offsetsAt, startOffsets } from './start.ts'

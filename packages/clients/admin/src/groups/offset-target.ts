@@ -1,0 +1,99 @@
+import {
+  CommandError,
+  type Connection,
+  listOffsets,
+  logPlace,
+  partitionText,
+  type TopicPartition
+} from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import type { Session } from '../session.ts'
+import { found } from '../consume/start.ts'
+import { type CommittedOffset, committedOffsets, offsetsByPartition } from './committed.ts'
+import { shareOffsets, startsIn } from './share-offsets.ts'
+import { findShareGroup } from './state.ts'
+
+/** Where a group is to go on. */
+export type OffsetTarget =
+  | { readonly kind: 'earliest' | 'latest' }
+  | { readonly kind: 'offset'; readonly offset: number }
+  | { readonly kind: 'time'; readonly timestampMs: number }
+  | { readonly kind: 'shift'; readonly by: number }
+  | { readonly kind: 'group'; readonly group: string }
+  | { readonly kind: 'offsets'; readonly offsets: readonly CommittedOffset[] }
+
+export interface OffsetChange extends TopicPartition {
+  /** Null = the group has no offset there yet. */
+  readonly from: number | null
+  readonly to: number
+  /** What the target asked for; `to` is the nearest offset in the log. */
+  readonly wanted: number
+  readonly end: number
+}
+
+export interface OffsetRequest {
+  readonly target: OffsetTarget
+  readonly committed: readonly CommittedOffset[]
+  /** Undefined = all in which the group has an offset, or all that the target has an offset for. */
+  readonly partitions: readonly TopicPartition[] | undefined
+}
+
+type Reach = Pick<Session, 'cluster' | 'pause'>
+
+/** What a target means in each partition. Leaves out those without an offset to shift or to copy. Changes nothing. */
+export async function offsetChanges(session: Reach, request: OffsetRequest): Promise<OffsetChange[]> {
+  const { cluster } = session
+  const wanted = await wantedOffsets(session, request)
+  const starts = found(wanted, await listOffsets(cluster, wanted, logPlace.earliest))
+  const ends = found(wanted, await listOffsets(cluster, wanted, logPlace.latest))
+  const before = offsetsByPartition(request.committed)
+  return wanted.map(({ topic, partition, offset }, index) => {
+    const end = ends[index]!.offset
+    const to = Math.min(Math.max(offset, starts[index]!.offset), end)
+    const from = before.get(partitionText({ topic, partition })) ?? null
+    return { topic, partition, from, to, wanted: Number.isFinite(offset) ? offset : to, end }
+  })
+}
+
+/** The start and the end of a log are minus and plus infinity. */
+async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest): Promise<readonly CommittedOffset[]> {
+  const { target, committed, partitions = committed } = request
+  const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
+  switch (target.kind) {
+    case 'earliest':
+      return allAt(-Infinity)
+    case 'latest':
+      return allAt(Infinity)
+    case 'offset':
+      return allAt(target.offset)
+    case 'time': {
+      // Negative timestamps stand for places in the log.
+      const offsets = found(partitions, await listOffsets(cluster, partitions, Math.max(0, target.timestampMs)))
+      // No record has this timestamp or a later one: use the end.
+      return offsets.map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
+    }
+    case 'shift':
+      return within(committed, partitions).map((at) => ({ ...at, offset: at.offset + target.by }))
+    case 'group': {
+      const all = await offsetsOf(await cluster.coordinator(target.group, pause), target.group)
+      const offsets = within(all, request.partitions ?? all)
+      if (offsets.length > 0) return offsets
+      throw new CommandError(
+        `group ${target.group} has no offsets${all.length > 0 ? ' in these partitions' : ''} to copy`,
+        { errorCode: ErrorCode.GROUP_ID_NOT_FOUND }
+      )
+    }
+    case 'offsets':
+      return within(target.offsets, request.partitions ?? target.offsets)
+  }
+}
+
+async function offsetsOf(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
+  const isShare = (await findShareGroup(coordinator, group)) !== undefined
+  return isShare ? startsIn(await shareOffsets(coordinator, group)) : committedOffsets(coordinator, group)
+}
+
+function within(offsets: readonly CommittedOffset[], partitions: readonly TopicPartition[]): CommittedOffset[] {
+  const names = new Set(partitions.map(partitionText))
+  return offsets.filter((offset) => names.has(partitionText(offset)))
+}

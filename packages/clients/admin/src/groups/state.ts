@@ -1,0 +1,130 @@
+import { checked, CommandError, type Connection } from '@gregor/client'
+import { decodeVersioned, ErrorCode } from '@gregor/protocol'
+import {
+  ConsumerProtocolAssignmentVersions,
+  decodeConsumerProtocolAssignment
+} from '@gregor/protocol/messages/consumer-protocol-assignment'
+import {
+  ConsumerGroupDescribeApi,
+  type ConsumerGroupDescribeResponse
+} from '@gregor/protocol/messages/consumer-group-describe'
+import { DescribeGroupsApi, type DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
+import { ShareGroupDescribeApi, type ShareGroupDescribeResponse } from '@gregor/protocol/messages/share-group-describe'
+
+export interface GroupMember {
+  readonly id: string
+  readonly clientId: string
+  readonly host: string
+  readonly instanceId: string | null
+  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+}
+
+export interface GroupState {
+  readonly id: string
+  /** Kafka's name of the state: Empty, Stable, PreparingRebalance … */
+  readonly state: string
+  readonly type: 'classic' | 'consumer' | 'share'
+  /** The assignor that the group uses. */
+  readonly protocol: string
+  readonly members: readonly GroupMember[]
+}
+
+/** The state of a group from its coordinator; throws a CommandError when the group does not exist. */
+export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
+  const group = await findAnyGroup(coordinator, id)
+  if (group === undefined) throw unknownGroup(id)
+  return group
+}
+
+export const unknownGroup = (id: string): CommandError =>
+  new CommandError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
+
+/** A group of any type; undefined when it does not exist. */
+export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  return (await findGroup(coordinator, id)) ?? findShareGroup(coordinator, id)
+}
+
+/** Undefined when there is no consumer group of that name. */
+export async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  const served = coordinator.served.has(ConsumerGroupDescribeApi.key)
+  return (await classicGroup(coordinator, id)) ?? (served ? consumerGroup(coordinator, id) : undefined)
+}
+
+/** Undefined when the group does not exist (before KIP-1043 its state is Dead). */
+async function classicGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  const { groups } = await coordinator.request(DescribeGroupsApi, { groups: [id], includeAuthorizedOperations: false })
+  const group = groups[0]
+  if (group === undefined || group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined
+  checked(group.errorCode, `group ${id}`, group.errorMessage)
+  if (group.groupState === 'Dead') return undefined
+  return {
+    id,
+    state: group.groupState,
+    type: 'classic',
+    protocol: group.protocolData,
+    members: group.members.map((member) => ({
+      id: member.memberId,
+      clientId: member.clientId,
+      host: member.clientHost,
+      instanceId: member.groupInstanceId,
+      assignment: group.protocolType === 'consumer' ? assignmentOf(member) : []
+    }))
+  }
+}
+
+function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['assignment'] {
+  if (memberAssignment.length === 0) return []
+  const versionMax = ConsumerProtocolAssignmentVersions.max
+  try {
+    return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions.map(
+      ({ topic, partitions }) => ({ topic, partitions })
+    )
+  } catch {
+    // The leader of the group wrote these bytes, and nobody checked them.
+    return []
+  }
+}
+
+/** A group of KIP-848. */
+async function consumerGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  const { groups } = await coordinator.request(ConsumerGroupDescribeApi, {
+    groupIds: [id],
+    includeAuthorizedOperations: false
+  })
+  return stateOf(id, 'consumer', groups[0])
+}
+
+/** Undefined when there is no share group of that name. */
+export async function findShareGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+  if (!coordinator.served.has(ShareGroupDescribeApi.key)) return undefined
+  const { groups } = await coordinator.request(ShareGroupDescribeApi, {
+    groupIds: [id],
+    includeAuthorizedOperations: false
+  })
+  // The cluster has turned share groups off.
+  if (groups[0]?.errorCode === ErrorCode.UNSUPPORTED_VERSION) return undefined
+  return stateOf(id, 'share', groups[0])
+}
+
+type Described = ConsumerGroupDescribeResponse['groups'][number] | ShareGroupDescribeResponse['groups'][number]
+
+function stateOf(id: string, type: GroupState['type'], group: Described | undefined): GroupState | undefined {
+  if (group === undefined || group.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined
+  checked(group.errorCode, `group ${id}`, group.errorMessage)
+  return {
+    id,
+    state: group.groupState,
+    type,
+    protocol: group.assignorName,
+    members: group.members.map((member) => ({
+      id: member.memberId,
+      clientId: member.clientId,
+      host: member.clientHost,
+      instanceId: 'instanceId' in member ? member.instanceId : null,
+      assignment: member.assignment.topicPartitions.map(({ topicName, partitions }) => ({
+        topic: topicName,
+        partitions
+      }))
+    }))
+  }
+}

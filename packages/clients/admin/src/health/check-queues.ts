@@ -1,0 +1,31 @@
+import { Gate } from '@gregor/base'
+import { CommandError } from '@gregor/client'
+import { count } from '../format/table.ts'
+import type { Session } from '../session.ts'
+import { allGroups } from '../groups/list.ts'
+import { isRedriveGroup } from '../queues/mailbox.ts'
+import { queueFacts, queueFindings } from '../why/queue-facts.ts'
+import { type Check, type Finding, remark } from './finding.ts'
+
+const atOnceMax = 8
+
+/** Checks that share groups can deliver their records and keep their dead letters. No check in a cluster without any. */
+export async function examineQueues(session: Session): Promise<Check[]> {
+  const { groups } = await allGroups(session.cluster)
+  const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
+  if (queues.length === 0) return []
+  const gate = new Gate(atOnceMax)
+  const findings = await Promise.all(queues.map(({ id }) => gate.run(() => findingsOf(session, id))))
+  return [
+    { name: 'queues', summary: `${count(queues.length, 'share group')}, nothing is held up`, findings: findings.flat() }
+  ]
+}
+
+async function findingsOf(session: Session, group: string): Promise<Finding[]> {
+  try {
+    return queueFindings(await queueFacts(session, { group }))
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error
+    return [remark(`group ${group} cannot be examined: ${error.message}`, `run \`gregor why --group ${group}\` later`)]
+  }
+}

@@ -1,0 +1,2 @@
+export { examine } from './doctor.ts'
+export { type Finding, some } from './finding.ts'

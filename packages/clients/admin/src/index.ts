@@ -1,0 +1,8 @@
+export { adminIn, adminServers } from './admin-port.ts'
+export { balanceHeadline, explainBalance } from './balance.ts'
+export { balanceReport } from './controller-report.ts'
+export { linesOf } from './io/lines.ts'
+export { quorumState, type QuorumState } from './quorum-state.ts'
+export type { Report } from './report.ts'
+export type { Session } from './session.ts'
+export { earliestPlausibleMs, parseSearchTime, parseTime } from './time.ts'

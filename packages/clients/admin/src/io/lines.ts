@@ -1,0 +1,101 @@
+import { TextDecoder } from 'node:util'
+import { CommandError, LongLineError } from '@gregor/client'
+
+const lineFeed = 0x0a
+const carriageReturn = 0x0d
+
+/**
+ * The lines of a stream, grouped by how they arrive; without their line breaks, otherwise byte for byte. The last line needs no
+ * line break. Throws a LongLineError as soon as a line exceeds `bytesMax`, before it ends.
+ */
+export async function* linesOf(
+  stream: AsyncIterable<Buffer | string>,
+  bytesMax = Infinity
+): AsyncGenerator<readonly Buffer[]> {
+  /** The beginning of an incomplete line, in pieces. */
+  let begun: Buffer[] = []
+  let begunBytes = 0
+  let number = 0
+  for await (const chunk of unmarked(stream)) {
+    const lines: Buffer[] = []
+    let at = 0
+    for (let end; (end = chunk.indexOf(lineFeed, at)) >= 0; at = end + 1) {
+      const rest = chunk.subarray(at, end)
+      const line = withoutReturn(begun.length === 0 ? rest : Buffer.concat([...begun, rest]))
+      number++
+      if (line.length > bytesMax) throw new LongLineError(number, bytesMax)
+      lines.push(line)
+      begun = []
+      begunBytes = 0
+    }
+    if (at < chunk.length) {
+      begun.push(chunk.subarray(at))
+      begunBytes += chunk.length - at
+    }
+    // One more byte may be the first half of a line break.
+    if (begunBytes > bytesMax + 1) throw new LongLineError(number + 1, bytesMax)
+    if (lines.length > 0) yield lines
+  }
+  if (begunBytes > 0) yield [withoutReturn(Buffer.concat(begun))]
+}
+
+const withoutReturn = (line: Buffer): Buffer => (line[line.length - 1] === carriageReturn ? line.subarray(0, -1) : line)
+
+/** Byte-order marks, the longer ones first: the mark of UTF-32 begins with that of UTF-16. */
+const marks = [
+  { bytes: Buffer.from([0xff, 0xfe, 0, 0]), encoding: 'utf-32' },
+  { bytes: Buffer.from([0, 0, 0xfe, 0xff]), encoding: 'utf-32' },
+  { bytes: Buffer.from([0xef, 0xbb, 0xbf]), encoding: 'utf-8' },
+  { bytes: Buffer.from([0xff, 0xfe]), encoding: 'utf-16le' },
+  { bytes: Buffer.from([0xfe, 0xff]), encoding: 'utf-16be' }
+] as const
+const markBytesMax = 4
+
+/**
+ * The bytes of a stream without its byte-order mark. With a mark of UTF-16 (as written by PowerShell's `>`) the stream is
+ * converted to UTF-8; without one, the bytes are unchanged.
+ */
+async function* unmarked(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
+  let head: Buffer | undefined = Buffer.alloc(0)
+  let decoder: TextDecoder | undefined
+  for await (const piece of stream) {
+    let chunk = typeof piece === 'string' ? Buffer.from(piece) : piece
+    if (head !== undefined) {
+      chunk = Buffer.concat([head, chunk])
+      head = mayGrowToMark(chunk) ? chunk : undefined
+      if (head !== undefined) continue
+      ;({ decoder, chunk } = begin(chunk))
+    }
+    yield decoder === undefined ? chunk : decoded(decoder, chunk)
+  }
+  if (head !== undefined) {
+    const { decoder: own, chunk } = begin(head)
+    yield own === undefined ? chunk : decoded(own, chunk)
+    decoder = own
+  }
+  if (decoder !== undefined) yield decoded(decoder)
+}
+
+const mayGrowToMark = (head: Buffer): boolean =>
+  head.length < markBytesMax && marks.some(({ bytes }) => bytes.subarray(0, head.length).equals(head))
+
+function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
+  const mark = marks.find(({ bytes }) => head.subarray(0, bytes.length).equals(bytes))
+  if (mark === undefined) return { decoder: undefined, chunk: head }
+  if (mark.encoding === 'utf-32') {
+    throw new CommandError(
+      'the input is UTF-32, which is not supported: convert it to UTF-8 (`iconv -f UTF-32 -t UTF-8`)'
+    )
+  }
+  const chunk = head.subarray(mark.bytes.length)
+  return { decoder: mark.encoding === 'utf-8' ? undefined : new TextDecoder(mark.encoding, { fatal: true }), chunk }
+}
+
+/** Without a chunk: the end, at which every character must be complete. */
+function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
+  try {
+    return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))
+  } catch (cause) {
+    throw new CommandError(`the input begins as ${decoder.encoding.toUpperCase()}, but is not valid`, { cause })
+  }
+}

@@ -1,0 +1,40 @@
+import { checked, type Connection, type TopicPartition } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { DescribeLogDirsApi, type DescribeLogDirsResult } from '@gregor/protocol/messages/describe-log-dirs'
+
+/** A log dir of a broker. */
+export interface LogDir {
+  readonly path: string
+  readonly offline: boolean
+  /** Null when the broker does not report it (before version 4). */
+  readonly usableBytes: number | null
+  readonly totalBytes: number | null
+  /** Sizes of the requested logs in it, by `topic-partition`. */
+  readonly logs: ReadonlyMap<string, number>
+  /** Logs that are being copied to it from another log dir: bytes so far, by `topic-partition`. */
+  readonly futures: ReadonlyMap<string, number>
+}
+
+/** The log dirs of the connected broker, with the logs of the named partitions. */
+export async function logDirsOf(connection: Connection, partitions: readonly TopicPartition[]): Promise<LogDir[]> {
+  const topics = partitions.map(({ topic, partition }) => ({ topic, partitions: [partition] }))
+  const { errorCode, results } = await connection.request(DescribeLogDirsApi, { topics })
+  checked(errorCode, 'the log dirs')
+  return results.map((dir) => ({
+    path: dir.logDir,
+    offline: dir.errorCode !== ErrorCode.NONE,
+    usableBytes: dir.usableBytes < 0 ? null : dir.usableBytes,
+    totalBytes: dir.totalBytes < 0 ? null : dir.totalBytes,
+    logs: sizesOf(dir, { future: false }),
+    futures: sizesOf(dir, { future: true })
+  }))
+}
+
+function sizesOf({ topics }: DescribeLogDirsResult, { future }: { readonly future: boolean }): Map<string, number> {
+  const sizes = topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ isFutureKey }) => isFutureKey === future)
+      .map(({ partitionIndex, partitionSize }) => [`${name}-${partitionIndex}`, partitionSize] as const)
+  )
+  return new Map(sizes)
+}

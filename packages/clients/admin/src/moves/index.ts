@@ -1,0 +1,5 @@
+export { type MoveProgress, progressOf } from './copies.ts'
+export { type LogSizes, logSizes } from './log-sizes.ts'
+export { moveText, wayText } from './move-text.ts'
+export { metadataWithMoves, requiredReplicas } from './moves.ts'
+export { movingPartitions } from './moving-partitions.ts'

@@ -1,0 +1,31 @@
+import { type Cluster, CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import { logDirsOf } from '../log-dirs.ts'
+
+/** The size of a partition's log on a broker; undefined when it has none, or cannot be asked. */
+export type LogSizes = (broker: number, partition: TopicPartition) => number | undefined
+
+/** Asks brokers for the sizes of logs, each once. */
+export async function logSizes(
+  cluster: Cluster,
+  wanted: Iterable<readonly [broker: number, partition: TopicPartition]>
+): Promise<LogSizes> {
+  const byBroker = new Map<number, TopicPartition[]>()
+  for (const [broker, partition] of wanted) {
+    const known = byBroker.get(broker)
+    if (known === undefined) byBroker.set(broker, [partition])
+    else known.push(partition)
+  }
+  const sizes = new Map<string, number>()
+  await Promise.all(
+    Array.from(byBroker, async ([broker, partitions]) => {
+      try {
+        for (const { logs } of await logDirsOf(await cluster.broker(broker), partitions)) {
+          for (const [name, bytes] of logs) sizes.set(`${broker} ${name}`, bytes)
+        }
+      } catch (error) {
+        if (!(error instanceof CommandError)) throw error
+      }
+    })
+  )
+  return (broker, partition) => sizes.get(`${broker} ${partitionText(partition)}`)
+}

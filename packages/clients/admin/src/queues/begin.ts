@@ -1,0 +1,74 @@
+import { CommandError, type Connection, ifAllowed, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import type { Session } from '../session.ts'
+import { applyConfigs } from '../configs/alter.ts'
+import { offsetsAt } from '../consume/start.ts'
+import { setStartOffsets, shareOffsets } from '../groups/share-offsets.ts'
+import { findAnyGroup } from '../groups/state.ts'
+import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
+import { requireShareGroups } from './share-level.ts'
+
+/**
+ * To be called before a worker joins. By default a share group begins at the end of a partition, and so would skip the jobs that
+ * wait for it. This lets it begin with the oldest record, unless somebody has set share.auto.offset.reset for the group.
+ */
+export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
+  const { cluster, pause, remark } = session
+  const { group } = queue
+  await requireShareGroups(cluster)
+  const coordinator = await cluster.coordinator(group, pause)
+  const isNew = !(await isShareGroup(coordinator, group))
+  const fresh = await partitionsWithoutStart(session, coordinator, queue)
+  if (fresh.length === 0) return
+  const resource = { kind: 'group', name: group } as const
+  const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
+  if (setting?.source === 'group') return
+  // The config also covers partitions that are added later, but takes a right that a worker need not have.
+  const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
+  const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
+  if ((await startAtOldest(session, group, fresh)) || isSet) return
+  // Another worker has come first, and may have done the same.
+  const left = await partitionsWithoutStart(session, coordinator, queue)
+  if (left.length > 0)
+    remark(
+      `group ${group} has members, and may skip the records that are in ${left[0]!.topic} already; \`gregor groups reset-offsets\` goes back when they have stopped`
+    )
+}
+
+/** False when there is no such group. Throws when the name is that of a consumer group. */
+export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
+  const state = await findAnyGroup(coordinator, group)
+  if (state === undefined || state.type === 'share') return state !== undefined
+  throw new CommandError(`group ${group} is a consumer group; a queue needs a group of another name`, {
+    errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+  })
+}
+
+export async function partitionsWithoutStart(
+  { cluster }: Session,
+  coordinator: Connection,
+  { group, topics }: Queue
+): Promise<TopicPartition[]> {
+  const all = await Promise.all(topics.map((topic) => partitionsOfQueue(cluster, topic)))
+  // A start that cannot be read just now must not be overwritten.
+  const started = (await shareOffsets(coordinator, group)).filter(
+    ({ startOffset, errorCode }) => startOffset !== null || errorCode !== ErrorCode.NONE
+  )
+  const names = new Set(started.map(partitionText))
+  return all.flat().filter((partition) => !names.has(partitionText(partition)))
+}
+
+/** Creates the group if need be. Resolves with false when it has members. */
+export async function startAtOldest(
+  session: Session,
+  group: string,
+  partitions: readonly TopicPartition[]
+): Promise<boolean> {
+  try {
+    await setStartOffsets(session, group, await offsetsAt(session.cluster, partitions, logPlace.earliest))
+    return true
+  } catch (error) {
+    if (error instanceof CommandError && error.errorCode === ErrorCode.NON_EMPTY_GROUP) return false
+    throw error
+  }
+}

@@ -1,0 +1,40 @@
+import type { Cluster } from '@gregor/client'
+import { brokerValues } from '../broker-values.ts'
+import { type Finding, problem } from '../health/finding.ts'
+import { findPartitions, settingsOf, takesDeadLettersKey } from './queue.ts'
+import { ShareLevel, shareLevelOf } from './share-level.ts'
+
+const prefixKey = 'errors.deadletterqueue.topic.name.prefix'
+const createsKey = 'errors.deadletterqueue.auto.create.topics.enable'
+
+/** What brokers demand of a topic for dead letters (KIP-1191). `prefix` is undefined when their configs cannot be read. */
+export async function deadLetterRules(
+  cluster: Cluster
+): Promise<{ readonly prefix: string | undefined; readonly createsTopics: boolean }> {
+  const [broker = -1] = (await cluster.brokers()).keys()
+  const values = await brokerValues(cluster, broker, [prefixKey, createsKey])
+  return { prefix: values.get(prefixKey), createsTopics: values.get(createsKey) === 'true' }
+}
+
+/** Why the dead letters of a group cannot be written to its topic; undefined = nothing in the configs prevents it. */
+export async function deadLetterFault(cluster: Cluster, group: string, topic: string): Promise<Finding | undefined> {
+  const lost = (why: string, todo: string): Finding => problem(`group ${group} drops its dead letters: ${why}`, todo)
+  if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
+    return lost('share.version is below 2', 'run `gregor queue enable`')
+  const { prefix = '', createsTopics } = await deadLetterRules(cluster)
+  if (!topic.startsWith(prefix))
+    return lost(
+      `the name ${topic} does not begin with ${prefix}`,
+      'name another topic with `gregor queue setup --dead-letters`'
+    )
+  if ((await findPartitions(cluster, topic)) === undefined) {
+    if (createsTopics) return undefined
+    return lost(`topic ${topic} does not exist`, `run \`gregor topics create ${topic} -c ${takesDeadLettersKey}=true\``)
+  }
+  if ((await settingsOf(cluster, { kind: 'topic', name: topic })).get(takesDeadLettersKey)?.value === 'true')
+    return undefined
+  return lost(
+    `topic ${topic} does not take them`,
+    `run \`gregor configs set topic ${topic} ${takesDeadLettersKey}=true\``
+  )
+}

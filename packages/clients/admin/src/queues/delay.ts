@@ -1,0 +1,15 @@
+import { duration } from '../format/units.ts'
+import type { Session } from '../session.ts'
+import { retentionMsOf } from './queue.ts'
+
+/** A sender who may not read the configs is not checked here. The leader then makes the job a dead letter. */
+export async function whyDelayIsTooLong(
+  { cluster }: Session,
+  topic: string,
+  delayMs: number
+): Promise<string | undefined> {
+  if (delayMs <= 0) return undefined
+  const keptMs = await retentionMsOf(cluster, topic)
+  if (delayMs <= keptMs) return undefined
+  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise it with \`gregor configs set topic ${topic} retention.ms=…\``
+}

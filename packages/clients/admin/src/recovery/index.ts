@@ -1,0 +1,1 @@
+export { deletedPath, restorePath, undeletePath } from './paths.ts'

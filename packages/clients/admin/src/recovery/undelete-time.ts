@@ -1,0 +1,19 @@
+import { type Cluster, CommandError } from '@gregor/client'
+import { brokerValues } from '../broker-values.ts'
+import { configsOf, resourceText } from '../configs/resources.ts'
+
+/** Which of these topics could come back after a deletion, and for how long. Undefined = none, as far as the user may know. */
+export async function undeletable(
+  cluster: Cluster,
+  names: readonly string[]
+): Promise<{ readonly topics: readonly string[]; readonly forMs: number } | undefined> {
+  const resources = names.map((name) => ({ kind: 'topic', name }) as const)
+  const configs = await configsOf(cluster, resources, ['remote.storage.enable']).catch((error: unknown) => {
+    if (!(error instanceof CommandError)) throw error
+  })
+  const tiered = resources.filter((resource) => configs?.get(resourceText(resource))?.[0]?.value === 'true')
+  if (tiered.length === 0) return undefined
+  const [id = -1] = (await cluster.brokers()).keys()
+  const forMs = Number((await brokerValues(cluster, id, ['gregor.tier.undelete.ms'])).get('gregor.tier.undelete.ms'))
+  return forMs > 0 ? { topics: tiered.map(({ name }) => name), forMs } : undefined
+}

@@ -1,0 +1,53 @@
+import { sizeText } from '@gregor/base'
+import type { UploadHold } from '@gregor/tier'
+import { count } from '../format/table.ts'
+import { duration } from '../format/units.ts'
+import { type LeaderTier, type TierReports, tierSizes } from './tier-reports.ts'
+import type { TierTrouble } from './troubles.ts'
+
+const holds: Readonly<Record<UploadHold, string>> = {
+  due: '',
+  uncommitted: ': a transaction is still open, or replicas lack the records',
+  'copy-lag': ': remote.copy.lag.ms or remote.copy.lag.bytes delays it',
+  'copy-disabled': ': remote.log.copy.disable is true'
+}
+
+const offsets = (from: number, end: number): string =>
+  end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
+
+/** Where the records of a partition are, and what waits for its upload. */
+export function tierSentences(report: LeaderTier): string[] {
+  const { localStartOffset, logEndOffset, localBytes, uploadedMs, atMs } = report
+  const local = localStartOffset < logEndOffset ? offsets(localStartOffset, logEndOffset) : undefined
+  const last = uploadedMs === undefined ? '' : ` The last upload was ${duration(Math.max(0, atMs - uploadedMs))} ago.`
+  return [
+    `${bucketSentence(report)} The leader's disk has ${local === undefined ? 'none' : `${local} (${sizeText(localBytes)})`}.`,
+    `${backlogSentence(report)}${last}`
+  ]
+}
+
+function bucketSentence({ remote, logStartOffset, tierEndOffset }: LeaderTier): string {
+  if (remote === undefined) return 'The leader has not listed the records in the bucket yet.'
+  if (tierEndOffset <= logStartOffset) return 'The bucket has no records.'
+  return `The bucket has ${offsets(logStartOffset, tierEndOffset)} (${sizeText(remote.bytes)} in ${count(remote.objects, 'object')}).`
+}
+
+function backlogSentence({ toUpload: { segments, bytes, hold, sinceMs }, atMs }: LeaderTier): string {
+  if (hold === undefined) return 'No closed segment waits for its upload.'
+  const since = sinceMs === undefined ? '' : `, for ${duration(Math.max(0, atMs - sinceMs))} so far`
+  return `${count(segments, 'closed segment')} (${sizeText(bytes)}) ${segments === 1 ? 'waits' : 'wait'} for an upload${since}${holds[hold]}.`
+}
+
+/** `where` is empty or like ` for orders-0`. */
+export const troubleText = ({ what, forMs, cause }: TierTrouble, where = ''): string =>
+  `${what}${where} (for ${duration(Math.max(0, forMs))}): ${cause}`
+
+/** One line on a topic. */
+export function sizesText({ partitions, missing }: TierReports, partitionCount: number): string {
+  const why = missing[0] ?? 'a partition has no leader'
+  if (partitions.length === 0) return `sizes are unknown: ${why}`
+  const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)
+  const remote = remoteBytes === null ? 'the bucket is not listed yet' : `${sizeText(remoteBytes)} in the bucket`
+  const part = partitions.length < partitionCount ? ` (of ${count(partitions.length, 'partition')} only: ${why})` : ''
+  return `${sizeText(localBytes)} on the leaders, ${remote}, ${sizeText(toUploadBytes)} to upload${part}`
+}

@@ -1,0 +1,77 @@
+import { groupBy } from '@gregor/base'
+import type { TopicPartition } from '@gregor/client'
+import type { Activity, TierProblem } from '@gregor/tier'
+import type { LeaderTier } from './tier-reports.ts'
+
+/** The limit of the alert GregorUploadsBehind. */
+const behindMsMax = 30 * 60_000
+
+/** One thing that goes wrong between partitions and the bucket. */
+export interface TierTrouble {
+  readonly kind: 'fails' | 'behind'
+  /** Such as `uploads fail`. */
+  readonly what: string
+  readonly cause: string
+  readonly todo: string
+  /** Of the partition that has had it longest. */
+  readonly forMs: number
+  readonly places: readonly TopicPartition[]
+}
+
+const failures: Readonly<Record<Activity, string>> = {
+  list: 'uploads and retention stand still',
+  upload: 'uploads fail',
+  delete: 'expired objects are not deleted',
+  read: 'consumers get no old records'
+}
+
+/** Partitions with the same trouble share one, in the words of the first. */
+export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
+  const all = reports.flatMap((report) => {
+    const fails = (wanted: Activity): boolean => report.problems.some(({ activity }) => activity === wanted)
+    // Without a list, the leader does not try to upload or delete, so their last failures are old.
+    const current = report.problems.filter(
+      ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
+    )
+    const failing = current.map((problem) => failureOf(report, problem))
+    return fails('list') || fails('upload') ? failing : [...failing, ...backlogOf(report)]
+  })
+  return Array.from(groupBy(all, ({ key }) => key).values(), (alike) => {
+    const { kind, what, cause, todo } = alike[0]!
+    const forMs = alike.reduce((longest, one) => Math.max(longest, one.forMs), 0)
+    return { kind, what, cause, todo, forMs, places: alike.map(({ place }) => place) }
+  })
+}
+
+type OfPartition = Omit<TierTrouble, 'places'> & { readonly key: string; readonly place: TopicPartition }
+
+function failureOf({ topic, partition, atMs }: LeaderTier, problem: TierProblem): OfPartition {
+  const { activity, cause, message, sinceMs } = problem
+  // These messages are about one object or one range of offsets.
+  const key = cause === 'missing' || cause === 'other' ? `${activity} ${message}` : `${activity} ${cause}`
+  const place = { topic, partition }
+  return { key, place, kind: 'fails', what: failures[activity], forMs: atMs - sinceMs, ...causeAndTodo(message) }
+}
+
+function backlogOf({ topic, partition, atMs, toUpload: { hold, sinceMs = atMs } }: LeaderTier): OfPartition[] {
+  const forMs = atMs - sinceMs
+  if (forMs < behindMsMax) return []
+  const { cause, todo } = hold === 'uncommitted' ? heldByTransaction : tooSlow
+  return [{ key: cause, place: { topic, partition }, kind: 'behind', what: 'uploads are behind', forMs, cause, todo }]
+}
+
+const heldByTransaction = {
+  cause: 'a transaction is still open, or replicas lack the records',
+  todo: 'end the transaction, or bring the replicas back'
+}
+const tooSlow = {
+  cause: 'the bucket takes segments too slowly to catch up',
+  todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
+}
+
+/** A message of the tier names the cause, and then what to do. What the store has said stands in parentheses. */
+export function causeAndTodo(message: string): Pick<TierTrouble, 'cause' | 'todo'> {
+  const [, cause, first = '', rest] = /^(.+?)\. ([A-Z])([^()]*)$/s.exec(message) ?? []
+  if (cause === undefined) return { cause: message, todo: 'see docs/runbooks/bucket-fails.md' }
+  return { cause, todo: `${first.toLowerCase()}${rest}` }
+}

@@ -1,0 +1,17 @@
+import { checked } from '@gregor/client'
+import {
+  AlterUserScramCredentialsApi,
+  type AlterUserScramCredentialsRequestInput
+} from '@gregor/protocol/messages/alter-user-scram-credentials'
+import type { Session } from '../session.ts'
+
+/** Changes the credentials of one user; `failure` begins the message when that fails. */
+export async function alterUser(
+  { cluster }: Session,
+  failure: string,
+  request: AlterUserScramCredentialsRequestInput
+): Promise<void> {
+  const connection = await cluster.any()
+  const { results } = await connection.request(AlterUserScramCredentialsApi, request)
+  for (const { errorCode, errorMessage } of results) checked(errorCode, failure, errorMessage)
+}

@@ -1,0 +1,115 @@
+import { groupBy } from '@gregor/base'
+import { type Address, CommandError, ifAllowed, partitionText } from '@gregor/client'
+import { count } from '../format/table.ts'
+import { duration } from '../format/units.ts'
+import type { Session } from '../session.ts'
+import { type Finding, problem, remark, some } from '../health/finding.ts'
+import { membersAt, shareLagOf, type SharePartitionLag } from '../groups/describe-share.ts'
+import { totalLag } from '../groups/lag.ts'
+import { shareOffsets } from '../groups/share-offsets.ts'
+import { type GroupState, groupState } from '../groups/state.ts'
+import { deadLetterFault } from '../queues/dead-letter-topic.ts'
+import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsIn, settingsOf } from '../queues/queue.ts'
+import { requireShareGroups } from '../queues/share-level.ts'
+import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
+import { partitionFindings } from './share-sentences.ts'
+
+/** What brokers tell about a share group. What the user may not read is undefined or left out. */
+export interface QueueFacts {
+  readonly state: GroupState
+  readonly partitions: readonly SharePartitionLag[]
+  readonly reports: GroupReports
+  /** share.auto.offset.reset */
+  readonly offsetReset: string | undefined
+  readonly deadLetterTopic: string | undefined
+  readonly deadLetterFault: Finding | undefined
+  /** Of the topics with a lag that delete records by their age. */
+  readonly retentionMs: ReadonlyMap<string, number>
+}
+
+/** Throws unless there is such a share group. */
+export async function queueFacts(session: Session, question: ReportQuestion, admin?: Address): Promise<QueueFacts> {
+  const { cluster, pause } = session
+  const { group, topic, partition } = question
+  await requireShareGroups(cluster)
+  const coordinator = await cluster.coordinator(group, pause)
+  const state = await groupState(coordinator, group)
+  if (state.type !== 'share')
+    throw new CommandError(
+      `group ${group} is a consumer group, not a queue; \`gregor groups describe ${group}\` shows it`
+    )
+  const offsets = (await shareOffsets(coordinator, group)).filter(
+    (at) => topic === undefined || (at.topic === topic && at.partition === partition)
+  )
+  const partitions = await shareLagOf(session, offsets)
+  const settings = await ifAllowed(settingsOf(cluster, { kind: 'group', name: group }))
+  const deadLetterTopic = settings && deadLetterTopicIn(settings)
+  return {
+    state,
+    partitions,
+    offsetReset: settings?.get(offsetResetKey)?.value ?? undefined,
+    deadLetterTopic,
+    deadLetterFault:
+      deadLetterTopic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, deadLetterTopic)),
+    retentionMs: await retentionOf(session, partitions),
+    reports: await leaderReports(session, question, admin)
+  }
+}
+
+async function retentionOf(
+  { cluster }: Session,
+  partitions: readonly SharePartitionLag[]
+): Promise<Map<string, number>> {
+  const found = new Map<string, number>()
+  for (const name of new Set(partitions.filter(hasLag).map(({ topic }) => topic))) {
+    const ms = retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name })))
+    if (ms < Infinity) found.set(name, ms)
+  }
+  return found
+}
+
+const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
+
+/** The part of retention.ms after which a record that is not done is in danger. */
+const nearRetention = 0.8
+
+/** What is wrong with a queue as a whole. */
+export function queueFindings(facts: QueueFacts): Finding[] {
+  return [
+    ...(facts.deadLetterFault === undefined ? [] : [facts.deadLetterFault]),
+    ...retentionFindings(facts),
+    ...facts.reports.partitions.flatMap(partitionFindings),
+    ...workerFindings(facts)
+  ]
+}
+
+function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Finding[] {
+  return [...groupBy(partitions.filter(hasLag), ({ topic }) => topic)].flatMap(([topic, own]) => {
+    const ageMs = 1000 * Math.max(...own.map(({ lagSeconds }) => lagSeconds ?? 0))
+    const keptMs = retentionMs.get(topic) ?? Infinity
+    if (ageMs < nearRetention * keptMs) return []
+    return problem(
+      `group ${state.id} may lose records of ${topic}: the oldest that is not done is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
+      `add workers, or keep records longer with \`gregor configs set topic ${topic} retention.ms=…\``
+    )
+  })
+}
+
+function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
+  // The members that serve HTTP workers fetch without an assignment.
+  const fetched = new Set(
+    reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)
+  )
+  const unserved = partitions.filter(
+    (at) => hasLag(at) && membersAt(members, at).length === 0 && !fetched.has(partitionText(at))
+  )
+  if (unserved.length === 0) return []
+  const topics = [...new Set(unserved.map(({ topic }) => topic))]
+  const where = members.length === 0 ? '' : ` in ${some(unserved.map(partitionText))}`
+  return [
+    remark(
+      `group ${id} has no worker for ${count(totalLag(unserved), 'record')}${where}`,
+      `start one, as with \`gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND\``
+    )
+  ]
+}

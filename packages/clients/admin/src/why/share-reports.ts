@@ -1,0 +1,31 @@
+import type { Address } from '@gregor/client'
+import type { SharePartitionReport } from '@gregor/share'
+import type { Session } from '../session.ts'
+import { askLeaders, type LeaderReports, urlWith } from '../leader-reports.ts'
+
+/** What the leader of a partition says about a share group. */
+export interface LeaderReport extends SharePartitionReport {
+  readonly topic: string
+  readonly leader: number
+  /** The leader's time, by which the other times count. */
+  readonly atMs: number
+}
+
+/** A leader knows a partition only while members fetch from it. */
+export type GroupReports = LeaderReports<LeaderReport>
+
+/** Each part narrows the one before. */
+export interface ReportQuestion {
+  readonly group: string
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+  readonly offset?: number | undefined
+}
+
+export const reportsPath = '/groups/deliveries'
+
+export const reportsUrl = ({ group, topic, partition, offset }: ReportQuestion): string =>
+  urlWith(reportsPath, { group, topic, partition, offset })
+
+export const leaderReports = (session: Session, question: ReportQuestion, admin?: Address): Promise<GroupReports> =>
+  askLeaders<GroupReports>(session, reportsUrl(question), admin)

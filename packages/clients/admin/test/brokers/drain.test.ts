@@ -1,0 +1,202 @@
+import { ApiKey, ErrorCode } from '@gregor/protocol'
+import { describe, expect, test } from '@jest/globals'
+import type { Address } from '../../../client/src/address.ts'
+import { Cluster } from '../../../client/src/cluster.ts'
+import type { Connection } from '../../../client/src/connection.ts'
+import { logPlace } from '../../../client/src/offsets.ts'
+import { drainBroker, type DrainOptions } from '../../src/brokers/drain.ts'
+import type { Session } from '../../src/session.ts'
+
+const logBytes = 1000
+
+interface Message {
+  readonly validateOnly?: boolean
+  readonly topics?: readonly { readonly partitions: readonly { readonly timestamp: number }[] }[]
+  readonly resources?: readonly { readonly configurationKeys: readonly string[] }[]
+}
+
+/** Three brokers with a topic whose two partitions are on broker 3. Each pause, broker 1 copies a part of the first. */
+class FakeCluster {
+  readonly shown: string[] = []
+  readonly stopping = new AbortController()
+  draining = false
+  moves = true
+  refusal: string | undefined
+  copied = 0
+  replicas = [[3], [3]]
+  nowMs = 0
+  /** Of the first partition, by the special timestamps of ListOffsets. */
+  offsets: Readonly<Record<number, number>> = {}
+  /** What the controller finds no place for. */
+  stuck: readonly object[] = []
+  /** What happens during a pause. */
+  onPause = (): void => {
+    if (!this.moves) return
+    this.copied += 250
+    if (this.copied < logBytes) return
+    this.copied = 0
+    this.replicas[this.#moving] = [1]
+  }
+
+  get #moving(): number {
+    return this.draining && this.moves ? this.replicas.findIndex(([broker]) => broker === 3) : -1
+  }
+
+  drain(options: Partial<DrainOptions> = {}): Promise<{ json: unknown; text: string; healthy?: boolean }> {
+    const session: Partial<Session> = {
+      cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial: (address) => this.#dial(address) }),
+      clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
+      stopping: this.stopping.signal,
+      httpGet: (_host, port) => {
+        expect(port).toBe(9644)
+        return Promise.resolve({ status: 200, text: JSON.stringify({ stuck: this.stuck }) })
+      },
+      status: (line) => this.shown.push(line),
+      pause: (delayMs) => {
+        this.nowMs += delayMs
+        this.onPause()
+        return Promise.resolve()
+      }
+    }
+    return drainBroker(session as Session, 3, { wait: true, ...options })
+  }
+
+  #configs(keys: readonly string[]): object[] {
+    const values: Readonly<Record<string, string>> = { 'gregor.drain': String(this.draining), 'admin.port': '9644' }
+    return keys.map((name) => ({ name, value: values[name], configSource: 2, documentation: null }))
+  }
+
+  #dial(address: Address): Promise<Connection> {
+    const request = (api: { readonly name: string }, message: never): Promise<unknown> =>
+      Promise.resolve(this.#answer(api.name, address.port, message))
+    const served = new Map([[ApiKey.ListPartitionReassignments, { min: 0, max: 0 }]])
+    return Promise.resolve({ address, served, features: {}, open: true, request, close() {} } as unknown as Connection)
+  }
+
+  #answer(api: string, broker: number, message: Message): unknown {
+    const brokers = [1, 2, 3].map((id) => ({ brokerId: id, nodeId: id, host: 'broker', port: id, rack: null }))
+    const moving = this.#moving
+    switch (api) {
+      case 'DescribeCluster':
+        return { errorCode: 0, clusterId: 'c', brokers: brokers.map((each) => ({ ...each, isFenced: false })) }
+      case 'DescribeConfigs':
+        return { results: [{ errorCode: 0, configs: this.#configs(message.resources![0]!.configurationKeys) }] }
+      case 'DescribeQuorum': {
+        const partition = {
+          errorCode: 0,
+          leaderId: 1,
+          leaderEpoch: 1,
+          highWatermark: 9,
+          currentVoters: [],
+          observers: []
+        }
+        return { errorCode: 0, topics: [{ partitions: [partition] }], nodes: [] }
+      }
+      case 'IncrementalAlterConfigs':
+        if (this.refusal !== undefined) {
+          return { responses: [{ errorCode: ErrorCode.INVALID_CONFIG, errorMessage: this.refusal }] }
+        }
+        this.draining = message.validateOnly !== true
+        return { responses: [{ errorCode: 0, errorMessage: null }] }
+      case 'ListPartitionReassignments': {
+        const move = { partitionIndex: moving, replicas: [1, 3], addingReplicas: [1], removingReplicas: [3] }
+        return { errorCode: 0, topics: moving < 0 ? [] : [{ name: 't', partitions: [move] }] }
+      }
+      case 'Metadata': {
+        const partitions = this.replicas.map((replicaNodes, partitionIndex) => {
+          const nodes = partitionIndex === moving ? [1, 3] : replicaNodes
+          return { partitionIndex, leaderId: replicaNodes[0], replicaNodes: nodes, isrNodes: replicaNodes }
+        })
+        return { brokers, topics: [{ name: 't', errorCode: 0, partitions }] }
+      }
+      case 'DescribeLogDirs': {
+        const partitions = this.replicas.flatMap(([at], partitionIndex) => {
+          if (at === broker) return [{ partitionIndex, partitionSize: logBytes, isFutureKey: false }]
+          return partitionIndex === moving && broker === 1
+            ? [{ partitionIndex, partitionSize: this.copied, isFutureKey: false }]
+            : []
+        })
+        return { errorCode: 0, results: [{ errorCode: 0, logDir: '/d', topics: [{ name: 't', partitions }] }] }
+      }
+      case 'ListOffsets': {
+        const offset = this.offsets[message.topics![0]!.partitions[0]!.timestamp] ?? -1
+        return { topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
+      }
+      default:
+        throw new Error(`${api} is not expected`)
+    }
+  }
+}
+
+describe('gregor brokers drain', () => {
+  test('does not count what the bucket has', async () => {
+    const fake = new FakeCluster()
+    fake.offsets = { [logPlace.earliestLocal]: 100, [logPlace.earliestPendingUpload]: 190, [logPlace.latest]: 200 }
+    expect((await fake.drain({ wait: false })).json).toMatchObject({ bytes: 1.1 * logBytes })
+  })
+
+  test('shows how much is left until the broker has nothing, and what to do then', async () => {
+    const fake = new FakeCluster()
+    expect(await fake.drain()).toMatchObject({
+      text: 'Broker 3 has no replicas any more: stop it now, then run `gregor brokers remove 3`.',
+      healthy: true
+    })
+    expect(fake.shown).toEqual([
+      'Broker 3: 2 replicas left (2.0 KiB)',
+      'Broker 3: 2 replicas left (1.7 KiB), 125 B/s, 14.0 s left',
+      'Broker 3: 2 replicas left (1.5 KiB), 125 B/s, 12.0 s left',
+      'Broker 3: 2 replicas left (1.2 KiB), 125 B/s, 10.0 s left',
+      'Broker 3: 1 replica left (1000 B), 125 B/s, 8.0 s left',
+      'Broker 3: 1 replica left (750 B), 125 B/s, 6.0 s left',
+      'Broker 3: 1 replica left (500 B), 125 B/s, 4.0 s left',
+      'Broker 3: 1 replica left (250 B), 125 B/s, 2.0 s left'
+    ])
+  })
+
+  test('goes on when the command is stopped, and says so', async () => {
+    const fake = new FakeCluster()
+    fake.onPause = () => fake.stopping.abort()
+    const { text, healthy } = await fake.drain()
+    expect(text).toMatch(/^The drain goes on\. `gregor brokers drain 3` shows .*`gregor brokers undrain 3` ends it\.$/)
+    expect({ healthy, draining: fake.draining }).toEqual({ healthy: false, draining: true })
+  })
+
+  test('ends when somebody else ends the drain', async () => {
+    const fake = new FakeCluster()
+    fake.onPause = () => (fake.draining = false)
+    expect(await fake.drain()).toMatchObject({ text: expect.stringContaining('its drain was stopped'), healthy: false })
+  })
+
+  test('gives up when nothing can leave, and names each replica with the reason', async () => {
+    const fake = new FakeCluster()
+    fake.replicas = [[-1, 3], [3]]
+    fake.moves = false
+    const place = { topic: 't', partition: 1 }
+    fake.stuck = [
+      { ...place, broker: 3, text: 't-1 (9 B) fits on no other broker' },
+      { ...place, broker: 2, text: 'the replica of another broker' }
+    ]
+    const { text, healthy } = await fake.drain()
+    expect(text.split('\n').slice(1)).toEqual([
+      '2 replicas cannot leave now:',
+      '- t-0 has no leader: `gregor why t-0` shows which broker must come back',
+      '- t-1 (9 B) fits on no other broker',
+      'The drain goes on by itself when that has changed.'
+    ])
+    expect(healthy).toBe(false)
+  })
+
+  test('--dry-run changes nothing, --json tells the state at once, and a refusal comes in the words of the controller', async () => {
+    const fake = new FakeCluster()
+    expect((await fake.drain({ dryRun: true })).text).toBe(
+      'Other brokers have room for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'
+    )
+    expect(fake.draining).toBe(false)
+    expect(await fake.drain({ json: true })).toMatchObject({
+      json: { broker: 3, state: 'draining', replicas: 2, moving: 1, bytes: 1750, bytesPerSecond: 125, stuck: [] }
+    })
+    const refusing = new FakeCluster()
+    refusing.refusal = 'Broker 3 cannot give away 1 of its replicas'
+    await expect(refusing.drain()).rejects.toThrow(/^Broker 3 cannot give away 1 of its replicas$/)
+  })
+})

@@ -1,0 +1,53 @@
+import { expect, test } from '@jest/globals'
+import { logPlace } from '../../../client/src/offsets.ts'
+import { startOffsets } from '../../src/consume/start.ts'
+import type { Session } from '../../src/session.ts'
+
+/** The offset that the leader returns for any time. */
+const atTime = 7
+
+/** The start in a partition that holds the offsets from `start` to `end`. */
+async function startIn(start: number, end: number, from: string): Promise<number> {
+  const offsets = new Map<number, number>([
+    [logPlace.earliest, start],
+    [logPlace.latest, end]
+  ])
+  const request = async (_api: unknown, { topics }: { topics: { partitions: { timestamp: number }[] }[] }) => {
+    const offset = offsets.get(topics[0]!.partitions[0]!.timestamp) ?? atTime
+    return { topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
+  }
+  const topic = { name: 't', errorCode: 0, partitions: [{ partitionIndex: 0, leaderId: 1 }] }
+  const cluster = { broker: async () => ({ request }), metadata: async () => ({ topics: [topic] }) }
+  const [position] = await startOffsets({ cluster } as unknown as Session, [{ topic: 't', partition: 0 }], from)
+  return position!.offset
+}
+
+test.each([1e9, 5e9, 5e10, 5e11, 5e12, 5e13, 5e14, 5e15])(
+  'takes numbers near %d as offsets of such a log',
+  async (start) => {
+    for (const offset of [start - 5, start, start + 90, start + 500])
+      expect(await startIn(start, start + 100, String(offset))).toBe(offset)
+  }
+)
+
+test.each([0, 5e9, 5e13])('takes milliseconds since 1970 as a time in a log that begins at %d', async (start) => {
+  for (const time of ['1795262400000', '946684800000', '2026-11-21'])
+    expect(await startIn(start, start + 100, time)).toBe(atTime)
+})
+
+test('takes the name of a segment file as an offset', async () => {
+  expect(await startIn(0, 100, '00000000000000000042')).toBe(42)
+})
+
+test('refuses a number that can be an offset or a time, and says how to write each', async () => {
+  const start = 1_795_262_400_000
+  await expect(startIn(start, start + 100, String(start))).rejects.toThrow(
+    'write offset:1795262400000 for an offset, or 2026-11-21T12:00:00.000Z for a time'
+  )
+  expect(await startIn(start, start + 100, `offset:${start + 1}`)).toBe(start + 1)
+})
+
+test('refuses seconds since 1970, and numbers that would lose digits', async () => {
+  await expect(startIn(0, 100, '1795262400')).rejects.toThrow('2026-11-21T12:00:00.000Z if it is seconds')
+  await expect(startIn(0, 100, '9007199254740993')).rejects.toThrow('too large')
+})

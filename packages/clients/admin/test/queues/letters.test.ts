@@ -1,0 +1,74 @@
+import { describe, expect, test } from '@jest/globals'
+import { type Job, jobOf, letterOf, redriven, timeNotes } from '../../src/queues/letters.ts'
+
+const job = (value: string | null, headers: Readonly<Record<string, string>> = {}): Job => ({
+  key: null,
+  value: value === null ? null : Buffer.from(value),
+  headers: Object.entries(headers).map(([key, text]) => ({ key, value: Buffer.from(text) }))
+})
+const origin = {
+  '__dlq.errors.topic': 'jobs',
+  '__dlq.errors.partition': '2',
+  '__dlq.errors.offset': '17',
+  '__dlq.errors.group': 'mail',
+  '__dlq.errors.delivery.count': '3',
+  '__dlq.errors.message': 'Offset rejected by client.'
+}
+const letter = (record: Job) => letterOf({ topic: 'dlq.mail', partition: 0 }, { ...record, offset: 5, timestamp: 99 })
+
+describe('a dead letter', () => {
+  test('says where its record was and why it died', () => {
+    expect(letter(job('a', { trace: 'x', ...origin }))).toEqual({
+      place: { topic: 'dlq.mail', partition: 0, offset: 5 },
+      diedMs: 99,
+      group: 'mail',
+      source: { topic: 'jobs', partition: 2, offset: 17 },
+      tries: 3,
+      reason: 'rejected',
+      copy: job('a', { trace: 'x' }),
+      record: expect.objectContaining(job('a', { trace: 'x', ...origin }))
+    })
+  })
+
+  test('is not any record of its topic', () => {
+    expect(letter(job('a'))).toBeUndefined()
+    expect(letter(job('a', { ...origin, '__dlq.errors.offset': '-1' }))).toBeUndefined()
+  })
+
+  test.each([
+    ['the source, which is complete', 'a', job('a'), 'source'],
+    ['the source when there is no copy', null, job('a'), 'source'],
+    ['the copy when the source is deleted', 'a', undefined, 'copy'],
+    ['the copy when another record has taken the place', 'a', job('b'), 'copy'],
+    ['nowhere without both', null, undefined, undefined]
+  ])('has its job from %s', (_, copy, source, from) => {
+    expect(jobOf(letter(job(copy, origin))!, source)?.from).toBe(from)
+  })
+})
+
+test.each([
+  [{ trace: 'x' }, { trace: 'x', redriven: '1' }],
+  [{ redriven: '2' }, { redriven: '3' }],
+  [{ redriven: 'often' }, { redriven: '1' }],
+  [{ 'deliver-at': '9000', 'expires-at': '5000' }, { redriven: '1' }],
+  [{ 'expires-at': '1970-01-01T00:00:04Z' }, { redriven: '1' }],
+  [{ 'expires-at': 'tomorrow', 'redriven-from': 'jobs-0@1' }, { redriven: '1' }],
+  [{ 'deliver-at': '8000' }, { 'deliver-at': '8000', redriven: '1' }],
+  [{ 'deliver-at': '5000' }, { redriven: '1' }],
+  [{ 'deliver-at': 'tomorrow' }, { redriven: '1' }],
+  [{ 'expires-at': '5001' }, { 'expires-at': '5001', redriven: '1' }]
+])('a job with the headers %j is sent again with %j', (before, after) => {
+  const { redriven: times, ...others } = after
+  expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000, 3000)).toEqual(
+    job('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
+  )
+})
+
+test.each([
+  [{ 'deliver-at': '5000' }, []],
+  [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
+  [{ 'deliver-at': '8001' }, ['runs at once: its deliver-at is beyond the retention']],
+  [{ 'deliver-at': 'tomorrow' }, ['runs at once: its deliver-at cannot be read']]
+])('the redrive of a job with the headers %j has the notes %j', (headers, notes) => {
+  expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
+})

@@ -1,0 +1,100 @@
+import { PartitionIndex, type TopicId } from '@gregor/base'
+import { expect, test } from '@jest/globals'
+import { checkTier } from '../../src/health/check-tier.ts'
+import type { LeaderTier, TierReports } from '../../src/tier/tier-reports.ts'
+import { sizesText } from '../../src/tier/tier-text.ts'
+import { causeAndTodo } from '../../src/tier/troubles.ts'
+import { judgeTier } from '../../src/why/why-tier.ts'
+
+const atMs = 10_000_000
+const well: LeaderTier = {
+  topic: 'orders',
+  topicId: 'id' as TopicId,
+  partition: PartitionIndex(0),
+  leader: 1,
+  atMs,
+  logStartOffset: 0,
+  localStartOffset: 80,
+  tierEndOffset: 90,
+  logEndOffset: 100,
+  localBytes: 2048,
+  remote: { objects: 9, bytes: 9216 },
+  toUpload: { segments: 0, bytes: 0, hold: undefined, sinceMs: undefined },
+  toDelete: { segments: 0, bytes: 0 },
+  retentionUsed: { total: undefined, local: undefined },
+  uploadedMs: atMs - 5000,
+  problems: []
+}
+const waiting = (minutes: number, hold: LeaderTier['toUpload']['hold'] = 'due'): LeaderTier => ({
+  ...well,
+  toUpload: { segments: 2, bytes: 2048, hold, sinceMs: atMs - minutes * 60_000 }
+})
+const full = (partition: number, minutes: number): LeaderTier => ({
+  ...waiting(minutes),
+  partition: PartitionIndex(partition),
+  problems: [
+    {
+      activity: 'upload',
+      cause: 'full',
+      message: 'it is full (507). Raise its quota',
+      sinceMs: atMs - minutes * 60_000
+    }
+  ]
+})
+const told = (...partitions: LeaderTier[]): TierReports => ({ partitions, withoutBucket: [], missing: [] })
+const replicas = new Map([1, 2].map((id) => [id, { offlineDirs: [], freeBytes: 2 ** 30 / id }]))
+
+test('why names the cause once, and the disk that is full first', () => {
+  expect(judgeTier(told(full(0, 40)), replicas)).toMatchObject({
+    troubles: ['uploads fail'],
+    sentences: [
+      expect.stringMatching(/^The bucket has offsets 0 to 89 .* disk has offsets 80 to 99/),
+      expect.stringMatching(/^2 closed segments .* wait for an upload, for 40 min/),
+      'Uploads fail (for 40 min 0 s): it is full (507).',
+      expect.stringMatching(/512.* MiB free, on broker 2\.$/)
+    ],
+    todo: ['raise its quota']
+  })
+})
+
+test.each([
+  [waiting(29), []],
+  [waiting(31), [/^uploads are behind in orders-0 .*too slowly/]],
+  [waiting(31, 'uncommitted'), [/a transaction is still open/]]
+])('a backlog is a problem after half an hour (%#)', (report, expected) => {
+  expect(checkTier(told(report)).findings.map(({ what }) => what)).toEqual(
+    expected.map((text) => expect.stringMatching(text))
+  )
+})
+
+test('doctor tells one cause once, for all partitions and all brokers', () => {
+  const withoutBucket = [1, 2].map((broker) => ({ broker, message: 'it does not exist. Create it' }))
+  expect(checkTier({ ...told(full(0, 2), full(1, 3)), withoutBucket }).findings).toEqual([
+    { level: 'problem', what: 'brokers 1, 2 cannot use it: it does not exist', todo: 'create it' },
+    {
+      level: 'problem',
+      what: 'uploads fail in orders-0, orders-1 (for 3 min 0 s): it is full (507)',
+      todo: 'raise its quota'
+    }
+  ])
+})
+
+test('a list that fails stands for the uploads that failed before it', () => {
+  const [upload] = full(0, 3).problems
+  const report = { ...full(0, 3), problems: [upload!, { ...upload!, activity: 'list' as const }] }
+  expect(judgeTier(told(report), replicas).troubles).toEqual(['uploads and retention stand still'])
+})
+
+test('what is unknown is not told as nothing', () => {
+  const silent = { ...told(), missing: ['Broker 1 does not answer.'] }
+  expect(judgeTier(silent, replicas).sentences).toEqual(['What the bucket has is unknown: Broker 1 does not answer.'])
+  expect(sizesText(told({ ...well, remote: undefined }), 2)).toMatch(/not listed yet.*of 1 partition only/)
+})
+
+test('sentences of the store are part of the cause', () => {
+  expect(causeAndTodo('it denies (403 No. Go away). Allow it. Or wait')).toEqual({
+    cause: 'it denies (403 No. Go away)',
+    todo: 'allow it. Or wait'
+  })
+  expect(causeAndTodo('it refuses (400 No. Go away)').cause).toBe('it refuses (400 No. Go away)')
+})

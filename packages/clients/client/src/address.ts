@@ -1,0 +1,18 @@
+import { parseAddress } from '@gregor/base'
+import { usageError } from './errors.ts'
+
+/** The address of a broker. */
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
+
+/** Parses `host:port[,host:port..]`; IPv6 addresses in brackets. Throws a usage error that says what is allowed. */
+export function parseBootstrap(text: string): Address[] {
+  return text.split(',').map((part) => {
+    const address = parseAddress(part.trim())
+    if (address === undefined || address.host === '' || address.port === 0)
+      throw usageError(`--bootstrap ${text}: expected host:port[,host:port..], as in 127.0.0.1:9092`)
+    return address
+  })
+}

@@ -1,0 +1,114 @@
+import { addressText } from '@gregor/base'
+import { type Api, decodeResponse, encodeRequest, ErrorCode } from '@gregor/protocol'
+import { ApiVersionsApi, type ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
+import { CommandError } from './errors.ts'
+import type { Address } from './address.ts'
+import { checked } from './checked.ts'
+import type { Connection, VersionRange } from './connection.ts'
+
+/** Makes the frame of a request. */
+export type Encode = (correlationId: number) => readonly Buffer[]
+
+/** Carries frames to a broker and back. It rejects with a CommandError. */
+export interface Wire {
+  readonly clientId: string
+  readonly open: boolean
+  /** Resolves with the response. `extraMs` is added to the timeout. */
+  exchange(encode: Encode, extraMs?: number): Promise<Buffer>
+  /** For a request without a response. */
+  send(encode: Encode): Promise<void>
+  close(): void
+}
+
+/** Kafka brokers since 2.4 support this version of ApiVersions; an older one answers with an error in version 0. */
+const apiVersionsVersion = 3
+
+/** Asks a broker what it supports. */
+export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
+  const { clientId } = wire
+  const message = { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
+  const frame = await wire.exchange((correlationId) =>
+    encodeRequest(ApiVersionsApi, { correlationId, clientId, version: apiVersionsVersion, message })
+  )
+  // In every version the error code follows the correlation id.
+  const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
+  const answer = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : apiVersionsVersion))
+  if (!unsupported) checked(answer.errorCode, addressText(address))
+  return answer
+}
+
+/** Servers that are not Kafka brokers answer with bytes that cannot be decoded. */
+function decoded<Message>(address: Address, decode: () => { readonly message: Message }): Message {
+  try {
+    return decode().message
+  } catch (cause) {
+    throw new CommandError(
+      `${addressText(address)} does not answer in Kafka's protocol (is that a port for Kafka clients?)`,
+      { cause }
+    )
+  }
+}
+
+/** Sends each request in the newest version that both sides support. */
+export class BrokerConnection implements Connection {
+  readonly #wire: Wire
+  readonly address: Address
+  readonly served: ReadonlyMap<number, { readonly min: number; readonly max: number }>
+  readonly features: Readonly<Record<string, number>>
+
+  constructor(wire: Wire, address: Address, versions: ApiVersionsResponse) {
+    this.#wire = wire
+    this.address = address
+    this.served = new Map(
+      versions.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, { min: minVersion, max: maxVersion }])
+    )
+    this.features = Object.fromEntries(
+      versions.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel])
+    )
+  }
+
+  get open(): boolean {
+    return this.#wire.open
+  }
+
+  async request<Request, RequestInput, Response, ResponseInput>(
+    api: Api<Request, RequestInput, Response, ResponseInput>,
+    message: RequestInput,
+    options: VersionRange & { readonly extraMs?: number } = {}
+  ): Promise<Response> {
+    const { clientId } = this.#wire
+    const version = this.#versionOf(api, options)
+    const frame = await this.#wire.exchange(
+      (correlationId) => encodeRequest(api, { correlationId, clientId, version, message }),
+      options.extraMs
+    )
+    return decoded(this.address, () => decodeResponse(api, frame, version))
+  }
+
+  async send<Request, RequestInput, Response, ResponseInput>(
+    api: Api<Request, RequestInput, Response, ResponseInput>,
+    message: RequestInput,
+    options: VersionRange = {}
+  ): Promise<void> {
+    const { clientId } = this.#wire
+    const version = this.#versionOf(api, options)
+    await this.#wire.send((correlationId) => encodeRequest(api, { correlationId, clientId, version, message }))
+  }
+
+  close(): void {
+    this.#wire.close()
+  }
+
+  #versionOf(
+    api: { readonly key: number; readonly name: string; readonly versions: { min: number; max: number } },
+    range: VersionRange
+  ): number {
+    const served = this.served.get(api.key)
+    const version = Math.min(served?.max ?? -1, api.versions.max, range.max ?? Infinity)
+    const least = Math.max(served?.min ?? 0, api.versions.min, range.min ?? 0)
+    if (served !== undefined && version >= least) return version
+    const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
+    const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
+    throw new CommandError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`)
+  }
+}

@@ -1,0 +1,34 @@
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { CommandError } from './errors.ts'
+
+/** The error of a broker as one sentence: its own message if there is one, otherwise the meaning of the code. */
+export function answerText(code: number, message?: string | null): string {
+  const { name, message: general } = errorInfo(code)
+  return `${(message ?? '').trim() || general} (${name})`
+}
+
+/** Throws a CommandError when `code` is an error; `what` names the request. */
+export function checked(code: number, what: string, message?: string | null): void {
+  if (code === ErrorCode.NONE) return
+  throw new CommandError(`${what}: ${answerText(code, message)}`, { errorCode: code })
+}
+
+/** Whether a request that has failed is worth a retry: no broker answered, or its error passes. */
+export const isTemporary = ({ errorCode }: CommandError): boolean =>
+  errorCode === undefined || errorInfo(errorCode).retriable
+
+/** Undefined when the user lacks the right for what was asked. */
+export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await asked
+  } catch (error) {
+    if (error instanceof CommandError && refusals.has(error.errorCode)) return undefined
+    throw error
+  }
+}
+
+const refusals: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+])

@@ -1,0 +1,16 @@
+import type { Clock } from '@gregor/base'
+import type { Cluster } from './cluster.ts'
+
+/** What producers and consumers need from the program that runs them. */
+export interface ClientContext {
+  readonly cluster: Cluster
+  readonly clock: Clock
+  /** Resolves after `delayMs`, or earlier if `until` aborts. `until` defaults to `stopping`. */
+  readonly pause: (delayMs: number, until?: AbortSignal) => Promise<void>
+  /** Returns a unique id in Kafka's 22-character UUID format. */
+  readonly newId: () => string
+  /** Aborted when the caller stops the work, for example with SIGINT or by closing an HTTP connection. */
+  readonly stopping: AbortSignal
+  /** Reports a condition that is not a failure, such as a long wait for a coordinator. */
+  readonly remark: (line: string) => void
+}

@@ -1,0 +1,35 @@
+export { type AbortedTransaction, createAbortedFilter } from './aborted.ts'
+export { type Address, parseBootstrap } from './address.ts'
+export { atBrokers } from './at-brokers.ts'
+export { atLeaders } from './at-leaders.ts'
+export { BrokerConnection, type Encode, handshake, type Wire } from './broker-connection.ts'
+export { answerText, checked, ifAllowed, isTemporary } from './checked.ts'
+export { Cluster, unknownTopic } from './cluster.ts'
+export type { Connection } from './connection.ts'
+export { type Assignment, GroupMember, type MemberOptions } from './consumer/group-member.ts'
+export { failureText, type Fetched, PartitionReader } from './consumer/reader.ts'
+export type { ClientContext } from './context.ts'
+export { CommandError, ExitCode, LongLineError, usageError } from './errors.ts'
+export {
+  decompressedBytesMax,
+  type FetchedPartition,
+  FetchedRecords,
+  type FetchPosition,
+  fetchRecords
+} from './fetch.ts'
+export { ClientTls } from './io/client-tls.ts'
+export { type DialOptions, dialWith, openSocket } from './io/dial.ts'
+export { byLeader, leadersOf } from './leaders.ts'
+export { failedLeaderLogs, listOffsets, logPlace, type OffsetAnswer } from './offsets.ts'
+export { byPlace, byTopic, partitionText, type TopicPartition } from './partitions.ts'
+export { patiently } from './patiently.ts'
+export { BatchSender, type Producer, RefusedError, type Written } from './producer/batch-sender.ts'
+export { holdBack } from './producer/hold-back.ts'
+export { PartitionQueues } from './producer/partition-queues.ts'
+export { partitionOfKey } from './producer/partitioner.ts'
+export { PartitionWriter } from './producer/writer.ts'
+export type { SaslLogin } from './sasl/log-in.ts'
+export { saslLogin } from './sasl/login-settings.ts'
+export type { Delivery, Outcome, Verdict } from './share/deliveries.ts'
+export { takeByPriority } from './share/priority.ts'
+export { ShareConsumer, type TakeOptions } from './share/share-consumer.ts'

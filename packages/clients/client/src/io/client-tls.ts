@@ -1,0 +1,62 @@
+import { type Socket, isIP } from 'node:net'
+import { connect, type TLSSocket } from 'node:tls'
+import { addressText } from '@gregor/base'
+import type { TlsParameters } from '@gregor/tls'
+import type { Address } from '../address.ts'
+import { CommandError } from '../errors.ts'
+
+/** Speaks TLS with brokers. */
+export class ClientTls {
+  readonly #parameters: TlsParameters
+  readonly #checksHost: boolean
+
+  constructor(parameters: TlsParameters, options: { readonly checksHost: boolean }) {
+    this.#parameters = parameters
+    this.#checksHost = options.checksHost
+  }
+
+  /** Does the handshake on a connection. Rejects with a CommandError that says what to change. */
+  secure(tcp: Socket, address: Address, timeoutMs: number): Promise<TLSSocket> {
+    return new Promise((resolve, reject) => {
+      const socket = connect({
+        ...this.#parameters,
+        socket: tcp,
+        host: address.host,
+        ...(isIP(address.host) === 0 && { servername: address.host }),
+        ...(!this.#checksHost && { checkServerIdentity: () => undefined })
+      })
+      const fail = (error: NodeJS.ErrnoException): void => {
+        socket.destroy()
+        reject(new CommandError(`${addressText(address)} ${failure(error)}`, { cause: error }))
+      }
+      socket.setTimeout(timeoutMs, () => fail(new Error(`no answer within ${timeoutMs} ms`)))
+      socket.once('error', fail)
+      socket.once('secureConnect', () => {
+        socket.setTimeout(0)
+        socket.off('error', fail)
+        resolve(socket)
+      })
+    })
+  }
+}
+
+/** Why the handshake failed, for the end of a sentence that begins with the address. */
+function failure({ code = '', message }: NodeJS.ErrnoException): string {
+  switch (code) {
+    case 'SELF_SIGNED_CERT_IN_CHAIN':
+    case 'DEPTH_ZERO_SELF_SIGNED_CERT':
+    case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
+    case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
+      return 'has a certificate that is not trusted here: ssl.truststore.location must have its issuer'
+    case 'CERT_HAS_EXPIRED':
+      return 'has a certificate that has expired: renew it'
+    case 'ERR_TLS_CERT_ALTNAME_INVALID':
+      return `has a certificate for other hosts (${message.replace(/^.*altnames: /s, '')}): connect to one of these, or set ssl.endpoint.identification.algorithm to nothing`
+    case 'ECONNRESET':
+      return 'closed the connection during the TLS handshake; see its log'
+    default:
+      return /WRONG_VERSION_NUMBER|PACKET_LENGTH/.test(code)
+        ? 'does not speak TLS: remove security.protocol, or connect to the port of an SSL listener'
+        : `failed in the TLS handshake: ${message}`
+  }
+}

@@ -1,0 +1,182 @@
+import { randomBytes } from 'node:crypto'
+import { type Socket, connect } from 'node:net'
+import { addressText } from '@gregor/base'
+import { FrameSplitter } from '@gregor/protocol'
+import type { Address } from '../address.ts'
+import { BrokerConnection, type Encode, handshake, type Wire } from '../broker-connection.ts'
+import type { Dial } from '../connection.ts'
+import { logIn, type SaslLogin } from '../sasl/log-in.ts'
+import { CommandError } from '../errors.ts'
+import type { ClientTls } from './client-tls.ts'
+
+interface Waiting {
+  readonly resolve: (frame: Buffer) => void
+  readonly reject: (error: CommandError) => void
+  readonly timer: NodeJS.Timeout
+}
+
+/** How to connect. */
+export interface DialOptions {
+  /** For the connection, and for each response. */
+  readonly timeoutMs: number
+  /** Undefined = in the clear. */
+  readonly tls?: ClientTls | undefined
+  /** Undefined = without a login. */
+  readonly sasl?: SaslLogin | undefined
+}
+
+/** Connects over TCP or TLS, and logs in. */
+export function dialWith({ timeoutMs, tls, sasl }: DialOptions): Dial {
+  return async (address) => {
+    const tcp = await openSocket(address, timeoutMs)
+    const socket = tls === undefined ? tcp : await tls.secure(tcp, address, timeoutMs)
+    const wire = new SocketWire({ socket, address, timeoutMs, tls: tls !== undefined })
+    try {
+      const versions = await handshake(wire, address)
+      const connection = new BrokerConnection(wire, address, versions)
+      if (sasl !== undefined) await logIn(connection, sasl, randomBytes(18).toString('base64url'))
+      return connection
+    } catch (error) {
+      wire.close()
+      throw error
+    }
+  }
+}
+
+export async function openSocket(address: Address, timeoutMs: number): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host: address.host, port: address.port, noDelay: true })
+    const fail = (cause?: NodeJS.ErrnoException): void => {
+      socket.destroy()
+      reject(new CommandError(connectFailure(address, timeoutMs, cause?.code), { cause }))
+    }
+    const timer = setTimeout(fail, timeoutMs)
+    socket.once('error', (error) => {
+      clearTimeout(timer)
+      fail(error)
+    })
+    socket.once('connect', () => {
+      clearTimeout(timer)
+      socket.removeAllListeners('error')
+      resolve(socket)
+    })
+  })
+}
+
+function connectFailure(address: Address, timeoutMs: number, code: string | undefined): string {
+  const place = addressText(address)
+  switch (code) {
+    case undefined:
+      return `${place} did not accept a connection within ${timeoutMs} ms`
+    case 'ECONNREFUSED':
+      return `nothing listens at ${place}`
+    case 'ENOTFOUND':
+    case 'EAI_AGAIN':
+      return `the host name ${address.host} cannot be resolved`
+    default:
+      return `${place} cannot be reached (${code})`
+  }
+}
+
+/** Splits a socket into frames, and matches responses to requests by correlation id. */
+class SocketWire implements Wire {
+  readonly clientId = 'gregor-cli'
+  readonly #socket: Socket
+  readonly #place: string
+  readonly #timeoutMs: number
+  readonly #tls: boolean
+  readonly #waiting = new Map<number, Waiting>()
+  #correlationId = 0
+  #ended = false
+  /** At least one response was received. */
+  #heard = false
+
+  constructor(options: {
+    readonly socket: Socket
+    readonly address: Address
+    readonly timeoutMs: number
+    readonly tls: boolean
+  }) {
+    const { socket, address, timeoutMs } = options
+    this.#tls = options.tls
+    this.#socket = socket
+    this.#place = addressText(address)
+    this.#timeoutMs = timeoutMs
+    const frames = new FrameSplitter()
+    socket.on('data', (chunk) => {
+      try {
+        for (const frame of frames.push(chunk)) this.#take(frame)
+      } catch {
+        this.#fail(`${this.#place} does not answer in Kafka's protocol (is that a port for Kafka clients?)`)
+      }
+    })
+    socket.on('error', () => {})
+    socket.on('close', () => this.#fail(this.#closed()))
+  }
+
+  get open(): boolean {
+    return !this.#ended
+  }
+
+  exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
+    const correlationId = ++this.#correlationId
+    return new Promise((resolve, reject) => {
+      if (this.#ended) return reject(new CommandError(this.#closed()))
+      const timeoutMs = this.#timeoutMs + extraMs
+      const timer = setTimeout(() => {
+        this.#fail(`${this.#place} did not answer within ${timeoutMs} ms; --timeout sets a longer time`)
+      }, timeoutMs)
+      this.#waiting.set(correlationId, { resolve, reject, timer })
+      this.#write(encode(correlationId))
+    })
+  }
+
+  async send(encode: Encode): Promise<void> {
+    if (this.#ended) throw new CommandError(this.#closed())
+    await new Promise<void>((resolve, reject) => {
+      this.#socket.write(Buffer.concat(encode(++this.#correlationId)), (error) => {
+        if (error) reject(new CommandError(this.#closed()))
+        else resolve()
+      })
+    })
+  }
+
+  close(): void {
+    this.#fail('the connection was closed here')
+  }
+
+  /** A listener with another protocol closes the connection at the first request, and one with TLS after a bad certificate. */
+  #closed(): string {
+    if (this.#heard) return `${this.#place} closed the connection; see its log`
+    const why = this.#tls
+      ? 'does it accept the certificate in ssl.keystore.location?'
+      : 'is that a port for Kafka clients, without TLS and SASL? --command-config sets up TLS'
+    return `${this.#place} closed the connection without an answer (${why}); see its log`
+  }
+
+  #write(chunks: readonly Buffer[]): void {
+    this.#socket.cork()
+    for (const chunk of chunks) this.#socket.write(chunk)
+    this.#socket.uncork()
+  }
+
+  #take(frame: Buffer): void {
+    const correlationId = frame.readInt32BE(0)
+    const waiting = this.#waiting.get(correlationId)
+    if (waiting === undefined) throw new RangeError(`no request has the correlation id ${correlationId}`)
+    this.#waiting.delete(correlationId)
+    this.#heard = true
+    clearTimeout(waiting.timer)
+    waiting.resolve(frame)
+  }
+
+  #fail(message: string): void {
+    this.#ended = true
+    this.#socket.destroy()
+    for (const { reject, timer } of this.#waiting.values()) {
+      clearTimeout(timer)
+      reject(new CommandError(message))
+    }
+    this.#waiting.clear()
+  }
+}

@@ -1,0 +1,22 @@
+import { CommandError } from './errors.ts'
+import type { ClientContext } from './context.ts'
+import { isTemporary } from './checked.ts'
+import { coordinatorPatienceMs, retryPauseMs } from './coordinator-link.ts'
+
+/** Repeats requests while a coordinator or a leader is not ready, as in a cluster whose internal topics are just being made. */
+export async function patiently<Answer>(
+  { clock, pause, stopping }: Pick<ClientContext, 'clock' | 'pause' | 'stopping'>,
+  ask: () => Promise<Answer>
+): Promise<Answer> {
+  const endMs = clock.monotonicMs() + coordinatorPatienceMs
+  for (;;) {
+    try {
+      return await ask()
+    } catch (error) {
+      // Without a code, no broker was reached: the user is told at once.
+      const passes = error instanceof CommandError && error.errorCode !== undefined && isTemporary(error)
+      if (!passes || stopping.aborted || clock.monotonicMs() > endMs) throw error
+    }
+    await pause(retryPauseMs)
+  }
+}

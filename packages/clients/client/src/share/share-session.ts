@@ -1,0 +1,144 @@
+import { groupBy } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import { ShareAcknowledgeApi, type ShareAcknowledgeResponse } from '@gregor/protocol/messages/share-acknowledge'
+import { ShareFetchApi, type ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
+import { CommandError } from '../errors.ts'
+import { checked } from '../checked.ts'
+import type { Connection } from '../connection.ts'
+import type { SharePartition } from './deliveries.ts'
+import type { RecordPlace } from './locks.ts'
+
+/** Kafka's numbers for what a member says about an offset. */
+const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+
+export interface Acknowledgement extends RecordPlace {
+  readonly type: keyof typeof acknowledgeTypes
+}
+
+export interface FetchLimits {
+  readonly recordsMax: number
+  readonly bytesMax: number
+  readonly waitMs: number
+}
+
+export interface MemberName {
+  readonly groupId: string
+  readonly memberId: string
+}
+
+/** The leader acquires no more than `maxRecords`, even if it has to split a batch (KIP-1206). */
+const recordLimitMode = 1
+/** The first version with that mode, and with renewals. */
+const versions = { min: 2 }
+const closingEpoch = -1
+
+/**
+ * A share session with one leader, which takes one request at a time. It lives as long as its connection. Any failure of a whole
+ * request ends both, because the next epoch is then unknown. The leader releases the member's locks at that moment.
+ */
+export class ShareSession {
+  readonly #connection: Connection
+  readonly #member: MemberName
+  #epoch = 0
+  #partitions: readonly SharePartition[] = []
+
+  constructor(connection: Connection, member: MemberName) {
+    this.#connection = connection
+    this.#member = member
+  }
+
+  get open(): boolean {
+    return this.#connection.open
+  }
+
+  /** The request names only the partitions that are new to the session, and those that it is to forget. */
+  async fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<ShareFetchResponse> {
+    const before = this.#partitions
+    this.#partitions = partitions
+    const message = {
+      ...this.#next(),
+      maxWaitMs: limits.waitMs,
+      minBytes: 1,
+      maxBytes: limits.bytesMax,
+      maxRecords: limits.recordsMax,
+      batchSize: limits.recordsMax,
+      shareAcquireMode: recordLimitMode,
+      topics: byTopicId(without(partitions, before), (own) =>
+        own.map(({ partition }) => ({ partitionIndex: partition, acknowledgementBatches: [] }))
+      ),
+      forgottenTopicsData: byTopicId(without(before, partitions), (own) => own.map(({ partition }) => partition))
+    }
+    return this.#answer(this.#connection.request(ShareFetchApi, message, { ...versions, extraMs: limits.waitMs }))
+  }
+
+  /** Each offset may be named once. */
+  async acknowledge(acknowledgements: readonly Acknowledgement[]): Promise<ShareAcknowledgeResponse> {
+    const message = {
+      ...this.#next(),
+      isRenewAck: acknowledgements.some(({ type }) => type === 'renew'),
+      topics: byTopicId(acknowledgements, (ofTopic) =>
+        Array.from(
+          groupBy(ofTopic, ({ partition }) => partition),
+          ([partitionIndex, own]) => ({ partitionIndex, acknowledgementBatches: batchesFor(own) })
+        )
+      )
+    }
+    return this.#answer(this.#connection.request(ShareAcknowledgeApi, message, versions))
+  }
+
+  /** Never rejects: the end of the connection does the same, only without an answer to wait for. */
+  async close(): Promise<void> {
+    const message = { ...this.#member, shareSessionEpoch: closingEpoch, topics: [] }
+    try {
+      if (this.open && this.#epoch > 0) await this.#connection.request(ShareAcknowledgeApi, message, versions)
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error
+    } finally {
+      this.#connection.close()
+    }
+  }
+
+  #next(): MemberName & { readonly shareSessionEpoch: number } {
+    const shareSessionEpoch = this.#epoch
+    this.#epoch = shareSessionEpoch === 0x7fff_ffff ? 1 : shareSessionEpoch + 1
+    return { ...this.#member, shareSessionEpoch }
+  }
+
+  async #answer<Answer extends ShareFetchResponse | ShareAcknowledgeResponse>(asked: Promise<Answer>): Promise<Answer> {
+    try {
+      const answer = await asked
+      checked(answer.errorCode, `group ${this.#member.groupId}`, answer.errorMessage)
+      return answer
+    } catch (error) {
+      // A connection that is still open has sent nothing: the broker lacks the version.
+      const isUnsupported = error instanceof CommandError && error.errorCode === undefined && this.open
+      this.#connection.close()
+      throw isUnsupported ? new CommandError(error.message, { errorCode: ErrorCode.UNSUPPORTED_VERSION }) : error
+    }
+  }
+}
+
+function byTopicId<Item extends SharePartition, Part>(
+  items: readonly Item[],
+  partitionsOf: (own: readonly Item[]) => Part[]
+): { readonly topicId: string; readonly partitions: Part[] }[] {
+  const topics = groupBy(items, ({ topicId }) => topicId)
+  return Array.from(topics, ([topicId, own]) => ({ topicId, partitions: partitionsOf(own) }))
+}
+
+function without(all: readonly SharePartition[], others: readonly SharePartition[]): SharePartition[] {
+  if (all === others) return []
+  const keys = new Set(others.map(({ topicId, partition }) => `${topicId}:${partition}`))
+  return all.filter(({ topicId, partition }) => !keys.has(`${topicId}:${partition}`))
+}
+
+/** Ascending ranges, each of one type. */
+function batchesFor(acknowledgements: readonly Acknowledgement[]) {
+  const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
+  for (const { offset, type } of acknowledgements.toSorted((a, b) => a.offset - b.offset)) {
+    const last = batches.at(-1)
+    if (last?.lastOffset === offset - 1 && last.acknowledgeTypes[0] === acknowledgeTypes[type]) last.lastOffset = offset
+    else batches.push({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]] })
+  }
+  return batches
+}

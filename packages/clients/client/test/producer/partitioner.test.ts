@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals'
+import { murmur2, partitionOfKey } from '../../src/producer/partitioner.ts'
+
+/** Values that Kafka's own tests of its murmur2 state. */
+test.each([
+  ['21', -973932308],
+  ['foobar', -790332482],
+  ['a-little-bit-long-string', -985981536],
+  ['a-little-bit-longer-string', -1486304829],
+  ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
+  ['abc', 479470107]
+])('murmur2 of %s is %d', (text, hash) => {
+  expect(murmur2(Buffer.from(text))).toBe(hash)
+})
+
+test('a negative hash has a partition too', () => {
+  expect(partitionOfKey(Buffer.from('21'), 7)).toBe((-973932308 & 0x7fffffff) % 7)
+})

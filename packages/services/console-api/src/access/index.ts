@@ -1,0 +1,65 @@
+import { removeUser } from '@gregor/admin/users'
+import { json, noContent, type Route } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import { addAcls, checkAccess, describeAccess, removeAcls } from './acls.ts'
+import { lossesOf } from './losses.ts'
+import { givePassword } from './users.ts'
+
+const toChange = 'Alter on the cluster'
+
+export const accessRoutes: readonly Route[] = [
+  {
+    method: 'GET',
+    path: '/console/api/access',
+    doc: 'Lists users and ACLs.',
+    right: 'Describe on the cluster',
+    handle: async (request) => json(await describeAccess(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/access/check',
+    doc: 'Tells whether a principal may do something, and which rule decides.',
+    right: 'Describe and DescribeConfigs on the cluster',
+    isReadOnly: true,
+    handle: async (request) => json(await checkAccess(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/access/losses',
+    doc: 'Tells which callers of the last hour would lose a right by a change.',
+    right: toChange,
+    isReadOnly: true,
+    handle: async (request) => json(await lossesOf(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/acls',
+    doc: 'Adds ACLs.',
+    right: toChange,
+    handle: async (request) => json(await addAcls(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/acls/delete',
+    doc: 'Deletes ACLs.',
+    right: toChange,
+    handle: async (request) => json(await removeAcls(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/users',
+    doc: 'Adds a user or replaces a password, and returns the new password.',
+    right: toChange,
+    handle: async (request) => json(await givePassword(request), { headers: { 'cache-control': 'no-store' } })
+  },
+  {
+    method: 'POST',
+    path: '/console/api/users/delete',
+    doc: 'Deletes a user.',
+    right: toChange,
+    handle: async (request) => {
+      await removeUser(request.session, (await Fields.of(request)).text('name'))
+      return noContent
+    }
+  }
+]

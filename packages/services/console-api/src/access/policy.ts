@@ -1,0 +1,69 @@
+import { operationText, reasonOf, resourceText } from '@gregor/admin/acls'
+import type { HttpNode, Right } from '@gregor/http'
+import {
+  type Acl,
+  type AclDefaults,
+  AclRules,
+  aclText,
+  normalHost,
+  superUsersOf,
+  wildcard
+} from '@gregor/metadata/acls'
+import type { AccessVerdict } from './answers.ts'
+
+/** All that decides what a principal may do. */
+export interface Policy extends AclDefaults {
+  readonly acls: readonly Acl[]
+}
+
+export function policyOf({ metadata, config: { values } }: HttpNode): Policy {
+  return {
+    acls: [...metadata.image.acls.values()],
+    superUsers: superUsersOf(values['super.users']),
+    allowsWithoutAcl: values['allow.everyone.if.no.acl.found']
+  }
+}
+
+type Question = Omit<Acl, 'patternType' | 'permission'>
+
+export const rightText = (asked: Omit<Question, 'principal' | 'host'>): string =>
+  `${operationText(asked.operation)} on ${resourceText(asked)}`
+
+/** Decides as the brokers do. The host `*` asks for any address that no ACL names. */
+export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
+  const { principal, resourceName } = asked
+  const rules = new AclRules(policy.acls, policy)
+  const from = (host: string) => rules.decide({ principal, host: normalHost(host) }, asked, resourceName)
+  const decision = from(asked.host)
+  const { allowed } = decision
+  const named = asked.host === wildcard ? [...new Set(policy.acls.map(({ host }) => host))] : []
+  return {
+    allowed,
+    sentence: `${principal} ${allowed ? 'has' : 'lacks'} the right ${rightText(asked)}.`,
+    reason: reasonOf(decision),
+    exceptFrom: named.filter((host) => from(host).allowed !== allowed)
+  }
+}
+
+export interface PolicyChange {
+  readonly add: readonly Acl[]
+  readonly remove: readonly Acl[]
+  /** A principal that can no longer log in. */
+  readonly removedUser: string | undefined
+}
+
+interface Use {
+  readonly principal: string
+  readonly host: string
+  readonly right: Right
+  readonly name: string
+}
+
+/** Tells of a use whether it is allowed now and refused after a change. Adding can do that too: a Deny, or the first ACL of an open resource. */
+export function lostBy(policy: Policy, { add, remove, removedUser }: PolicyChange): (use: Use) => boolean {
+  const removed = new Set(remove.map(aclText))
+  const before = new AclRules(policy.acls, policy)
+  const after = new AclRules([...policy.acls.filter((acl) => !removed.has(aclText(acl))), ...add], policy)
+  const allows = (rules: AclRules, use: Use): boolean => rules.decide(use, use.right, use.name).allowed
+  return (use) => (use.principal === removedUser || !allows(after, use)) && allows(before, use)
+}

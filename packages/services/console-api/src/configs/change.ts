@@ -1,0 +1,45 @@
+import { applyConfigs, checkConfigs, type ConfigChange, type Resource, resourceText } from '@gregor/admin/configs'
+import { HttpError, type HttpRequest } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import type { ConfigChanged, ConfigEdit, ConfigPreview } from './answers.ts'
+import { configRows, resourceOf, rightOn } from './describe.ts'
+import { foreseeBroker, foreseeTopic } from './foresee.ts'
+import { isSameValue } from './rows.ts'
+
+async function editOf(request: HttpRequest): Promise<{ resource: Resource; edit: ConfigEdit }> {
+  const resource = resourceOf(request)
+  request.caller.require(...rightOn(resource, 'alterConfigs'))
+  const fields = await Fields.of(request)
+  const valueOf = (name: string): string | null => (fields.has(name) ? fields.anyText(name) && fields.text(name) : null)
+  return { resource, edit: { key: fields.text('key'), from: valueOf('from'), to: valueOf('to') } }
+}
+
+/** Only the one key is sent, so no other can change. */
+const changeOf = ({ key, to }: ConfigEdit): ConfigChange =>
+  to === null ? { set: {}, unset: [key] } : { set: { [key]: to }, unset: [] }
+
+export async function previewConfig(request: HttpRequest): Promise<ConfigPreview> {
+  const { resource, edit } = await editOf(request)
+  const { refusal, warning } = await checkConfigs(request.session, resource, changeOf(edit))
+  if (refusal !== undefined) return { refusal, effects: [] }
+  const effects = resource.kind === 'topic' ? await foreseeTopic(request, resource.name, edit) : foreseeBroker(edit)
+  return { refusal: null, effects: warning === undefined ? effects : [...effects, { text: warning, isHarmful: false }] }
+}
+
+export async function changeConfig(request: HttpRequest): Promise<ConfigChanged> {
+  const { resource, edit } = await editOf(request)
+  const { key, from, to } = edit
+  const [row] = await configRows(request, [key])
+  if (row === undefined) throw new HttpError(404, `${resourceText(resource)} has no config ${key}.`)
+  const own = row.isOwn ? row.value : null
+  if (!row.isSecret && !isSameValue(resource, key, own, from)) {
+    throw new HttpError(
+      409,
+      `Somebody has changed ${key} meanwhile: it is ${row.value ?? 'not set'} now. Look at it again.`
+    )
+  }
+  await applyConfigs(request.session, resource, changeOf(edit))
+  const details = row.isSecret ? key : `${key} was ${row.value} (${row.source}), is ${to ?? 'unset'}`
+  request.caller.changed({ operation: 'IncrementalAlterConfigs', resource: resourceText(resource), details })
+  return { undo: row.isSecret ? null : { key, from: to, to: own } }
+}

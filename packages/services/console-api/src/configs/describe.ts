@@ -1,0 +1,38 @@
+import { connectionFor, requestName, type Resource, resourceText } from '@gregor/admin/configs'
+import { checked } from '@gregor/client'
+import { HttpError, type HttpRequest, type Right, rights } from '@gregor/http'
+import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
+import { sourcesOf } from '../topics/topic-of.ts'
+import type { ConfigList, ConfigRow } from './answers.ts'
+import { configRow } from './rows.ts'
+
+export function resourceOf({ param }: HttpRequest): Resource {
+  const kind = param('type')
+  if (kind === 'topic' || kind === 'group' || kind === 'broker') return { kind, name: param('name') }
+  throw new HttpError(404, 'Only a topic, a group or a broker has configs here.')
+}
+
+export function rightOn({ kind, name }: Resource, operation: 'describeConfigs' | 'alterConfigs'): [Right, string?] {
+  return kind === 'broker' ? [rights.cluster[operation]] : [rights[kind][operation], name]
+}
+
+export async function listConfigs(request: HttpRequest): Promise<ConfigList> {
+  const change = request.caller.lacks(...rightOn(resourceOf(request), 'alterConfigs'))
+  return { configs: await configRows(request, null), denied: { change } }
+}
+
+/** Those of `keys`, or all. */
+export async function configRows(request: HttpRequest, keys: readonly string[] | null): Promise<ConfigRow[]> {
+  const resource = resourceOf(request)
+  request.caller.require(...rightOn(resource, 'describeConfigs'))
+  const connection = await connectionFor(request.session.cluster, resource)
+  const { results } = await connection.request(DescribeConfigsApi, {
+    resources: [{ ...requestName(resource), configurationKeys: keys }],
+    includeSynonyms: true,
+    includeDocumentation: true
+  })
+  const { errorCode, errorMessage, configs } = results[0]!
+  checked(errorCode, resourceText(resource), errorMessage)
+  const sources = sourcesOf(request.node)
+  return configs.map((config) => configRow(resource, config, sources)).toSorted((a, b) => (a.key < b.key ? -1 : 1))
+}

@@ -1,0 +1,88 @@
+import { sizeText } from '@gregor/base'
+import { count } from '@gregor/admin/format/table'
+import type { TopicConfigValues } from '@gregor/config'
+import type { ConfigEffect } from './answers.ts'
+
+export interface PartitionFacts {
+  readonly replicas: number
+  readonly inSync: number
+  /** Each is undefined when it could not be asked for. */
+  readonly bytes: number | undefined
+  readonly records: number | undefined
+  /** Records that are older than the new `retention.ms`. */
+  readonly expired: number | undefined
+}
+
+export interface TopicChange {
+  readonly before: TopicConfigValues
+  readonly after: TopicConfigValues
+  readonly partitions: readonly PartitionFacts[]
+  /** How often retention looks for segments to delete. */
+  readonly checkEveryMs: number
+}
+
+const harm = (text: string): ConfigEffect => ({ text, isHarmful: true })
+const remark = (text: string): ConfigEffect => ({ text, isHarmful: false })
+
+/** What a change of a topic's configs will do to its records and its producers. */
+export function effectsOf(change: TopicChange): ConfigEffect[] {
+  return [retention, tier, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
+}
+
+function retention({ before, after, partitions, checkEveryMs }: TopicChange): ConfigEffect | undefined {
+  const deletes = (config: TopicConfigValues): boolean => config['cleanup.policy'].includes('delete')
+  const hasNewLimit =
+    before['retention.ms'] !== after['retention.ms'] || before['retention.bytes'] !== after['retention.bytes']
+  if (!deletes(after)) return hasNewLimit ? remark('It has no effect until cleanup.policy includes delete.') : undefined
+  if (deletes(before) && !hasNewLimit) return undefined
+  const shares = partitions.map((partition) => lostShare(partition, after['retention.bytes']))
+  const soon = `within ${Math.ceil(checkEveryMs / 60_000)} min. Undoing the change does not bring them back.`
+  if (shares.includes(undefined)) return harm(`Not all partitions could be measured. It may delete records ${soon}`)
+  const lost = (figure: 'bytes' | 'records'): number =>
+    Math.round(partitions.reduce((sum, partition, index) => sum + (partition[figure] ?? 0) * shares[index]!, 0))
+  if (lost('records') === 0) return remark('It deletes no records now.')
+  const size = lost('bytes') > 0 ? ` (about ${sizeText(lost('bytes'))})` : ''
+  // "Up to", since only whole segments go.
+  return harm(`It deletes up to ${count(lost('records'), 'record')}${size} ${soon}`)
+}
+
+function lostShare({ bytes, records, expired }: PartitionFacts, bytesMax: number): number | undefined {
+  if (records === 0) return 0
+  if (records === undefined || expired === undefined) return undefined
+  if (bytesMax < 0) return expired / records
+  return bytes === undefined ? undefined : Math.max(expired / records, bytes > bytesMax ? 1 - bytesMax / bytes : 0)
+}
+
+function tier({ before, after }: TopicChange): ConfigEffect | undefined {
+  if (!before['remote.storage.enable'] || after['remote.storage.enable']) return undefined
+  return harm('It deletes the records that only the bucket has. Undoing the change does not bring them back.')
+}
+
+function compaction({ before, after }: TopicChange): ConfigEffect | undefined {
+  if (before['cleanup.policy'].includes('compact') || !after['cleanup.policy'].includes('compact')) return undefined
+  return harm('Compaction deletes all but the newest record of each key. New records without a key are refused.')
+}
+
+function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffect | undefined {
+  const least = after['min.insync.replicas']
+  if (least === before['min.insync.replicas']) return undefined
+  const refusing = partitions.filter(({ inSync, replicas }) => inSync < Math.min(least, replicas)).length
+  if (refusing > 0)
+    return harm(`${count(refusing, 'partition')} will refuse writes with acks=all: too few replicas are in sync.`)
+  if (least === 1) return harm('A record may be acknowledged while only one broker has it.')
+  const isTight = partitions.some(({ inSync }) => inSync <= least)
+  return isTight ? harm('Writes with acks=all are refused as soon as one replica is away.') : undefined
+}
+
+function durability({ before, after }: TopicChange): ConfigEffect | undefined {
+  if (after['unclean.leader.election.enable'] && !before['unclean.leader.election.enable']) {
+    return harm('A replica that lacks records may become leader. Those records are then lost.')
+  }
+  if (after['flush.before.ack'] || !before['flush.before.ack']) return undefined
+  return harm('Acknowledged records may be lost when all their replicas lose power.')
+}
+
+function batchSize({ before, after }: TopicChange): ConfigEffect | undefined {
+  const bytesMax = after['max.message.bytes']
+  return bytesMax < before['max.message.bytes'] ? harm(`Batches above ${sizeText(bytesMax)} are refused.`) : undefined
+}

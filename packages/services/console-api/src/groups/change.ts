@@ -1,0 +1,86 @@
+import { deleteGroups, findAnyGroup, type GroupState } from '@gregor/admin/groups'
+import { type Connection, partitionText } from '@gregor/client'
+import { type Answer, HttpError, type HttpRequest, json, type Part, rights } from '@gregor/http'
+import { asBroker } from '../as-broker.ts'
+import { Fields } from '../fields.ts'
+import type { OffsetsMovedAnswer } from './answers.ts'
+import { unknownGroup } from './describe.ts'
+import { keepOffsets } from './kept-offsets.ts'
+import { type Move, moveRow, movesBytesMax, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
+import { storeOf } from './offset-store.ts'
+
+/** Applies the moves of a preview, unless the group has members or has moved since. */
+export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
+  const body = await Fields.of(request, movesBytesMax)
+  const asked = movesIn(body)
+  const moves = asked.filter(({ from, to }) => from !== to)
+  if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')
+  requirePossible(request, group, moves)
+  return changeGroup(request, group, async (coordinator, state) => {
+    const store = storeOf(state, body.flag('isShare'))
+    requireUnmoved(asked, await store.read(coordinator, group))
+    await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
+    // Keeping took time, in which a consumer outside the group may have committed.
+    requireUnmoved(asked, await store.read(coordinator, group))
+    await store.apply(coordinator, group, moves)
+    request.caller.changed({ operation: 'MoveOffsets', resource: `group ${group}`, details: movesText(moves) })
+    return moves
+  })
+}
+
+export function deleteGroup(request: HttpRequest, group: string): Promise<Answer> {
+  const { caller, node, session } = request
+  caller.require(rights.group.delete, group)
+  return changeGroup(request, group, async (_, state) => {
+    if (state === undefined) throw unknownGroup(group)
+    const store = storeOf(state)
+    // The offsets in topics that the caller cannot see are deleted too, so they must be kept too.
+    const committed = await asBroker(node, async ({ cluster, pause }) =>
+      store.read(await cluster.coordinator(group, pause), group)
+    )
+    const moves = committed.map(({ topic, partition, offset }) => ({ topic, partition, from: offset, to: null }))
+    if (moves.length > 0) await keepOffsets(request, { group, act: 'delete', moves, isShare: store.isShare })
+    await deleteGroups(session, [group])
+    if (moves.length > 0)
+      caller.changed({ operation: 'DeleteOffsets', resource: `group ${group}`, details: movesText(moves) })
+    return moves.filter(({ topic }) => caller.may(rights.topic.describe, topic))
+  })
+}
+
+const groupsInChange: Part<Set<string>> = { open: () => new Set() }
+
+/** Changes of a group run at its coordinator, one at a time: of two people with the same preview, only one succeeds. */
+async function changeGroup(
+  request: HttpRequest,
+  group: string,
+  change: (coordinator: Connection, state: GroupState | undefined) => Promise<readonly Move[]>
+): Promise<Answer> {
+  const { node, session } = request
+  const broker = await session.cluster.coordinatorOf(group, session.pause)
+  if (broker.id !== node.nodeId && !request.isForwarded) return request.forward(broker.id)
+  const inChange = node.part(groupsInChange)
+  if (inChange.has(group))
+    throw new HttpError(409, `Somebody else is changing group ${group}. Look at the offsets again.`)
+  inChange.add(group)
+  try {
+    const coordinator = await session.cluster.at(broker)
+    const state = await findAnyGroup(coordinator, group)
+    if (state !== undefined && state.members.length > 0)
+      throw new HttpError(409, `Group ${group} has members. Stop its consumers first.`)
+    const moves = await change(coordinator, state)
+    return json({ undo: moves.map(reversed).map(moveRow) } satisfies OffsetsMovedAnswer)
+  } finally {
+    inChange.delete(group)
+  }
+}
+
+/** A commit takes the partitions that it can, and would leave the group half moved. */
+function requirePossible({ caller, node }: HttpRequest, group: string, moves: readonly Move[]): void {
+  caller.require(rights.group.read, group)
+  for (const move of moves) {
+    caller.require(rights.topic.read, move.topic)
+    if (move.to === null) caller.require(rights.group.delete, group)
+    if (move.partition >= (node.metadata.image.topicByName(move.topic)?.partitions.length ?? 0))
+      throw new HttpError(404, `Nothing was changed, because ${partitionText(move)} does not exist.`)
+  }
+}

@@ -1,0 +1,68 @@
+import type { Finding } from '@gregor/admin/health'
+import { deadLetterFault } from '@gregor/admin/queues'
+import {
+  type GroupReports,
+  type LeaderReport,
+  partitionFindings,
+  recordSentences,
+  type ReportQuestion,
+  reportsUrl
+} from '@gregor/admin/why'
+import { ifAllowed } from '@gregor/client'
+import { type HttpRequest, rights } from '@gregor/http'
+import { shareConfigOf } from '@gregor/rest'
+import { askHere } from '../ask-here.ts'
+import { Fields } from '../fields.ts'
+import type { DeliveriesAnswer, RecordStory, ShareGroupFacts } from './answers.ts'
+
+type Asking = Pick<HttpRequest, 'node' | 'caller'>
+
+export const noReports: GroupReports = { partitions: [], missing: [] }
+
+/** What the leaders know. */
+export const reportsOf = (asking: Asking, question: ReportQuestion): Promise<GroupReports> =>
+  askHere<GroupReports>(asking, reportsUrl(question))
+
+export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesAnswer> {
+  const query = Fields.ofQuery(request)
+  const place = { topic: query.text('topic'), partition: query.integer('partition') }
+  const offset = query.has('offset') ? query.offset('offset') : undefined
+  return deliveriesIn(await reportsOf(request, { group, ...place, offset }))
+}
+
+function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesAnswer {
+  return {
+    partitions: partitions.map((report) => ({
+      topic: report.topic,
+      partition: report.partition,
+      counts: report.counts,
+      record: storyOf(report),
+      findings: partitionFindings(report).map(findingText)
+    })),
+    missing
+  }
+}
+
+function storyOf(report: LeaderReport): RecordStory {
+  return { offset: String(report.record.offset), ...recordSentences(report) }
+}
+
+const findingText = ({ what, todo }: Finding): string => `${what}. What to do: ${todo}.`
+
+export async function shareFacts(
+  { node, caller, session }: HttpRequest,
+  group: string,
+  reports: GroupReports
+): Promise<ShareGroupFacts> {
+  const config = shareConfigOf(node, group)
+  const topic = config['errors.deadletterqueue.topic.name']
+  if (topic === '') return { ...deliveriesIn(reports), deadLetters: null }
+  const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
+  // Whoever may not describe a topic does not learn whether it exists.
+  const isMissing = caller.may(rights.topic.describe, topic) && node.metadata.image.topicByName(topic) === undefined
+  const areCopies = config['errors.deadletterqueue.copy.record.enable']
+  return {
+    ...deliveriesIn(reports),
+    deadLetters: { topic, isMissing, areCopies, fault: fault === undefined ? null : findingText(fault) }
+  }
+}

@@ -1,0 +1,57 @@
+import { type CommittedOffset, offsetsByPartition } from '@gregor/admin/groups'
+import { partitionText, type TopicPartition } from '@gregor/client'
+import { HttpError } from '@gregor/http'
+import type { Fields } from '../fields.ts'
+import type { OffsetMove } from './answers.ts'
+import { digits } from './lag-total.ts'
+
+/** A change of a group's offset in one partition. Null stands for "no offset". */
+export interface Move extends TopicPartition {
+  readonly from: number | null
+  readonly to: number | null
+}
+
+/** Of the moves of one group as JSON: enough for 100,000 partitions. */
+export const movesBytesMax = 8 << 20
+
+export function movesIn(body: Fields): Move[] {
+  const moves = body.objects('moves').map((move) => ({
+    topic: move.text('topic'),
+    partition: move.integer('partition'),
+    from: move.has('from') ? move.offset('from') : null,
+    to: move.has('to') ? move.offset('to') : null
+  }))
+  if (new Set(moves.map(partitionText)).size < moves.length)
+    throw new HttpError(400, 'moves must name each partition once.')
+  return moves
+}
+
+export const moveRow = ({ topic, partition, from, to }: Move): OffsetMove => ({
+  topic,
+  partition,
+  from: digits(from),
+  to: digits(to)
+})
+
+export const reversed = (move: Move): Move => ({ ...move, from: move.to, to: move.from })
+
+/** Those of the moves that end at an offset. */
+export const destinations = (moves: readonly Move[]): CommittedOffset[] =>
+  moves.flatMap(({ topic, partition, to }) => (to === null ? [] : [{ topic, partition, offset: to }]))
+
+/** Fails with 409 unless each move begins where the group is. */
+export function requireUnmoved(moves: readonly Move[], committed: readonly CommittedOffset[]): void {
+  const offsets = offsetsByPartition(committed)
+  for (const move of moves) {
+    const now = offsets.get(partitionText(move)) ?? null
+    if (now === move.from) continue
+    throw new HttpError(
+      409,
+      `Nothing was changed, because the group has moved meanwhile: its offset in ${partitionText(move)} was ${move.from ?? 'none'} and is ${now ?? 'none'} now. Look at the offsets again.`
+    )
+  }
+}
+
+/** For the audit log. */
+export const movesText = (moves: readonly Move[]): string =>
+  moves.map((move) => `${partitionText(move)} from ${move.from ?? 'none'} to ${move.to ?? 'none'}`).join(', ')

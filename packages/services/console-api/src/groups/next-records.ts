@@ -1,0 +1,66 @@
+import { firstRecord, recordsAt } from '@gregor/admin/groups'
+import { atLeaders, type FetchPosition, partitionText } from '@gregor/client'
+import { type HttpRequest, rights } from '@gregor/http'
+import type { KafkaRecord } from '@gregor/protocol'
+import { readRulesOf, registryOf } from '@gregor/registry'
+import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
+import type { NextRecord } from './answers.ts'
+
+const partitionsMax = 50
+const glimpseBytes = 80
+
+type TopicRecord = KafkaRecord & { readonly topic: string }
+
+/** The records at the first of some positions, by `partitionText`, as far as the caller may read them. */
+export async function nextRecords(
+  request: HttpRequest,
+  positions: readonly FetchPosition[]
+): Promise<ReadonlyMap<string, NextRecord | 'end'>> {
+  const { session, caller } = request
+  const found = new Map<string, NextRecord | 'end'>()
+  const readable = positions.filter(({ topic }) => caller.may(rights.topic.read, topic))
+  await atLeaders(session.cluster, readable.slice(0, partitionsMax), async (leader, led) => {
+    for (const position of led) {
+      const records = await recordsAt(leader, position)
+      const record = typeof records === 'object' ? firstRecord(records) : records
+      if (record === undefined) continue
+      found.set(
+        partitionText(position),
+        record === 'end' ? record : await shown(request, { ...record, topic: position.topic })
+      )
+    }
+  })
+  return found
+}
+
+async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRecord> {
+  const side = async (name: 'key' | 'value') =>
+    glimpse((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
+  return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
+}
+
+/** As JSON, if it names a schema that fits. Rejects when the registry is away or closed to the caller. */
+async function decoded(
+  { node, caller }: HttpRequest,
+  record: TopicRecord,
+  side: 'key' | 'value'
+): Promise<Buffer | undefined> {
+  const bytes = record[side]
+  const header = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
+  const tag = bytes && readSchemaTag(bytes, header)
+  const schema = tag && (await registryOf(node).schemaInTopic(caller, tag, record.topic))
+  const payload = schema && readPayload(schema.source.type, bytes, header)
+  if (!payload || readRulesOf(schema).transformPayload) return undefined
+  const [json] = await registryOf(node).formats.decode(schema.source, [payload], { unions: 'plain', exact: true })
+  return json?.ok === true ? Buffer.from(json.value) : undefined
+}
+
+/** The beginning of a text, or the size of other bytes. */
+export function glimpse(bytes: Buffer | null): string | null {
+  if (bytes === null) return null
+  const isCut = bytes.length > glimpseBytes
+  // As a stream, so that a character that is cut in two is held back.
+  const text = new TextDecoder().decode(bytes.subarray(0, glimpseBytes), { stream: isCut })
+  if (text.includes('\0') || text.includes('\uFFFD')) return `(${bytes.length} bytes)`
+  return isCut ? `${text}…` : text
+}

@@ -1,0 +1,73 @@
+import { groupBy } from '@gregor/base'
+import {
+  alterShareOffsets,
+  commitOffsets,
+  type CommittedOffset,
+  committedOffsets,
+  type GroupState,
+  shareOffsets,
+  startsIn
+} from '@gregor/admin/groups'
+import { byTopic, checked, type Connection, partitionText } from '@gregor/client'
+import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
+import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
+import { destinations, type Move } from './moves.ts'
+
+/** The offsets of one kind of group. */
+export interface OffsetStore {
+  readonly isShare: boolean
+  read(coordinator: Connection, group: string): Promise<CommittedOffset[]>
+  /** Creates a group that does not exist. */
+  apply(coordinator: Connection, group: string, moves: readonly Move[]): Promise<void>
+}
+
+/** `wasShare` decides for a group that does not exist, such as a deleted one that is put back. */
+export const storeOf = (state: GroupState | undefined, wasShare = false): OffsetStore =>
+  (state === undefined ? wasShare : state.type === 'share') ? startOffsets : commits
+
+const commits: OffsetStore = {
+  isShare: false,
+  read: committedOffsets,
+  async apply(coordinator, group, moves) {
+    const offsets = destinations(moves)
+    if (offsets.length > 0) await commitOffsets(coordinator, group, offsets)
+    const topics = byTopic(moves.filter(({ to }) => to === null)).map(({ name, items }) => ({
+      name,
+      partitions: items.map(({ partition }) => ({ partitionIndex: partition }))
+    }))
+    if (topics.length === 0) return
+    const answer = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
+    requireRemoved(group, [answer, ...answer.topics.flatMap(({ partitions }) => partitions)])
+  }
+}
+
+/** In a share group, `share.auto.offset.reset` decides where a partition with this start offset begins. */
+const noStart = -1
+
+const startOffsets: OffsetStore = {
+  isShare: true,
+  read: async (coordinator, group) => startsIn(await shareOffsets(coordinator, group)),
+  async apply(coordinator, group, moves) {
+    const emptied = emptiedTopics(moves, await this.read(coordinator, group))
+    const offsets = moves
+      .filter(({ topic }) => !emptied.includes(topic))
+      .map((at) => ({ ...at, offset: at.to ?? noStart }))
+    if (offsets.length > 0) await alterShareOffsets(coordinator, group, offsets)
+    if (emptied.length === 0) return
+    const topics = emptied.map((topicName) => ({ topicName }))
+    const answer = await coordinator.request(DeleteShareGroupOffsetsApi, { groupId: group, topics })
+    requireRemoved(group, [answer, ...answer.responses])
+  }
+}
+
+/** The topics in which the moves leave no offset. A share group can forget only whole topics. */
+export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
+  const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
+  return [...groupBy([...moves, ...before], ({ topic }) => topic)]
+    .filter(([, places]) => places.every((place) => removed.has(partitionText(place))))
+    .map(([topic]) => topic)
+}
+
+function requireRemoved(group: string, answers: readonly { readonly errorCode: number }[]): void {
+  for (const { errorCode } of answers) checked(errorCode, `offsets of group ${group} were not removed`)
+}

@@ -1,0 +1,69 @@
+import { parseSearchTime } from '@gregor/admin'
+import {
+  type CommittedOffset,
+  findAnyGroup,
+  namedPartitions,
+  type OffsetChange,
+  offsetChanges,
+  type OffsetTarget
+} from '@gregor/admin/groups'
+import { partitionText } from '@gregor/client'
+import { type HttpRequest, rights } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'
+import { keptChange } from './kept-offsets.ts'
+import { destinations, type Move, moveRow, reversed } from './moves.ts'
+import { nextRecords } from './next-records.ts'
+import { storeOf } from './offset-store.ts'
+
+/** What a move would do. The body has `kept`, or `to` with the field of that name and perhaps `topic` as in `orders:0,1`. */
+export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewAnswer> {
+  const { session } = request
+  request.caller.require(rights.group.describe, group)
+  const body = await Fields.of(request)
+  const coordinator = await session.cluster.coordinator(group, session.pause)
+  const kept = body.has('kept') ? await keptChange(request, group, body.offset('kept')) : undefined
+  const store = storeOf(await findAnyGroup(coordinator, group), kept?.isShare)
+  const committed = await store.read(coordinator, group)
+  const back = kept?.moves.map(reversed)
+  const changes = await offsetChanges(session, {
+    committed,
+    target: back === undefined ? targetIn(body) : { kind: 'offsets', offsets: destinations(back) },
+    partitions: body.has('topic') ? await namedPartitions(session.cluster, [body.text('topic')]) : undefined
+  })
+  const moves = [...(await withNextRecords(request, changes)), ...removals(back ?? [], committed)]
+  return { moves, isShare: store.isShare }
+}
+
+function targetIn(body: Fields): OffsetTarget {
+  const kind = body.oneOf('to', ['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
+  switch (kind) {
+    case 'time':
+      return { kind, timestampMs: Math.min(parseSearchTime(body.text(kind)), Number.MAX_SAFE_INTEGER) }
+    case 'offset':
+      return { kind, offset: body.offset(kind) }
+    case 'shift':
+      return { kind, by: body.integer(kind, { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER }) }
+    case 'group':
+      return { kind, group: body.text(kind) }
+    default:
+      return { kind }
+  }
+}
+
+async function withNextRecords(request: HttpRequest, changes: readonly OffsetChange[]): Promise<PreviewedMove[]> {
+  const records = await nextRecords(request, destinations(changes.filter(({ to, end }) => to < end)))
+  return changes.map((change) => ({
+    ...moveRow(change),
+    wanted: change.wanted === change.to ? null : String(change.wanted),
+    next: change.to === change.end ? 'end' : (records.get(partitionText(change)) ?? null)
+  }))
+}
+
+/** Where a group had no offset before a change, putting back removes the one that it has now. */
+function removals(back: readonly Move[], committed: readonly CommittedOffset[]): PreviewedMove[] {
+  const names = new Set(back.filter(({ to }) => to === null).map(partitionText))
+  return committed
+    .filter((at) => names.has(partitionText(at)))
+    .map((at) => ({ ...moveRow({ ...at, from: at.offset, to: null }), wanted: null, next: null }))
+}

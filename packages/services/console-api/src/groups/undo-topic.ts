@@ -1,0 +1,87 @@
+import type { Session } from '@gregor/admin'
+import { found } from '@gregor/admin/consume'
+import { createTopic } from '@gregor/admin/topics'
+import { checked, CommandError, FetchedRecords, fetchRecords, listOffsets } from '@gregor/client'
+import type { HttpNode } from '@gregor/http'
+import { buildRecordBatch, compressionOf, type KafkaRecord } from '@gregor/protocol'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { asBroker } from '../as-broker.ts'
+import { movesBytesMax } from './moves.ts'
+
+/** A topic, so that every broker can undo a change, also after a restart. It is created when it is first needed. */
+const place = { topic: '__gregor_undo', partition: 0 }
+const keptMs = 24 * 3_600_000
+const replicasMax = 3
+const config = {
+  'cleanup.policy': 'delete',
+  'compression.type': 'producer',
+  'retention.ms': String(keptMs),
+  'retention.bytes': '-1',
+  'max.message.bytes': String(2 * movesBytesMax),
+  // Offsets are often moved while brokers are down.
+  'min.insync.replicas': '1'
+}
+
+/** Resolves when the record is safe. */
+export function appendUndo(node: HttpNode, key: string, value: string): Promise<void> {
+  return asBroker(node, async (session) => {
+    if (!exists(node)) await create(node, session)
+    const { leader, topicId } = await reach(session)
+    const record = { key: Buffer.from(key), value: Buffer.from(value), timestamp: node.clock.wallMs() }
+    const partitionData = [{ index: place.partition, records: buildRecordBatch({ records: [record] }) }]
+    const topicData = [{ name: place.topic, topicId, partitionData }]
+    const { responses } = await leader.request(ProduceApi, {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: 10_000,
+      topicData
+    })
+    for (const { errorCode, errorMessage } of responses.flatMap(({ partitionResponses }) => partitionResponses))
+      checked(errorCode, `topic ${place.topic}`, errorMessage)
+  })
+}
+
+/** Visits the records of the last day, oldest first. */
+export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => void): Promise<void> {
+  if (!exists(node)) return
+  await asBroker(node, async (session) => {
+    const { leader } = await reach(session)
+    const [start] = found([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - keptMs))
+    for (let { offset } = start!; offset >= 0;) {
+      const [fetched] = await fetchRecords(leader, [{ ...place, offset }], { waitMs: 0, bytesMax: 256 << 10 })
+      if (fetched === undefined) return
+      checked(fetched.errorCode, `topic ${place.topic}`)
+      for (const record of uncompressed(fetched.records)) visit(record)
+      if (fetched.nextOffset === offset || fetched.nextOffset >= fetched.highWatermark) return
+      offset = fetched.nextOffset
+    }
+  })
+}
+
+/** Compressed batches are from some client, and may take long to unpack. */
+function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
+  return new FetchedRecords(
+    bytes,
+    batches.filter(({ attributes }) => compressionOf(attributes) === 0),
+    fromOffset
+  )
+}
+
+const exists = (node: HttpNode): boolean => node.metadata.image.topicByName(place.topic) !== undefined
+
+async function create(node: HttpNode, session: Session): Promise<void> {
+  const replicationFactor = Math.min(replicasMax, (await session.cluster.brokers()).size)
+  try {
+    await createTopic(session, place.topic, { partitions: 1, replicationFactor, config })
+  } catch (error) {
+    // Another request may have been faster.
+    if (!exists(node)) throw error
+  }
+}
+
+async function reach({ cluster }: Session) {
+  const { topicId, partitions } = await cluster.topic(place.topic)
+  const leaderId = partitions.find(({ partitionIndex }) => partitionIndex === place.partition)?.leaderId ?? -1
+  if (leaderId < 0) throw new CommandError(`topic ${place.topic} has no leader`)
+  return { leader: await cluster.broker(leaderId), topicId }
+}

@@ -1,0 +1,18 @@
+import { quorumState, type QuorumState } from '@gregor/admin'
+import type { HttpNode, Part } from '@gregor/http'
+import { asBroker } from '../as-broker.ts'
+import { Recent } from '../vitals/recent.ts'
+import type { LocalNode } from '../vitals/vitals.ts'
+import type { QuorumView } from './answers.ts'
+import { quorumView } from './view.ts'
+
+/** Never fresh, so that a change of voters shows at once. */
+const leaderReport: Part<Recent<QuorumState>> = {
+  open: (node) => new Recent(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
+}
+
+export async function readQuorum(node: HttpNode, local: LocalNode): Promise<QuorumView> {
+  const report = local.knowsController() ? await node.part(leaderReport).get() : undefined
+  // The leader may have been lost during the wait.
+  return quorumView(node.metadata.image, local.knowsController() ? report?.value : undefined)
+}

@@ -1,0 +1,62 @@
+import { addressText, BrokerId } from '@gregor/base'
+import type { QuorumState } from '@gregor/admin'
+import type { MetadataImage } from '@gregor/metadata'
+import { counted } from '../overview/words.ts'
+import type { QuorumNode, QuorumView } from './answers.ts'
+
+type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
+
+const silentMs = 5000
+/** The controller has found a fenced broker dead already. */
+const fencedSilentMs = 1000
+
+/** `state` is what the leader tells, if one does. */
+export function quorumView(image: Image, state: QuorumState | undefined): QuorumView {
+  if (state === undefined) {
+    return { leader: null, members: lastKnown(image), spare: 0, summary: 'This broker reaches no leader of the quorum' }
+  }
+  const leaderNowMs = state.members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
+  const members = state.members.map(({ id, directoryId, role, lag, lastFetchMs }): QuorumNode => {
+    const known = image.quorumMembers.get(BrokerId(id))
+    const patienceMs = image.brokers.get(BrokerId(id))?.fenced === true ? fencedSilentMs : silentMs
+    const following = leaderNowMs - (lastFetchMs ?? 0) > patienceMs ? 'silent' : 'following'
+    return {
+      id,
+      address: known === undefined ? null : addressText(known),
+      directoryId,
+      isVoter: role !== 'observer',
+      state: role === 'leader' ? 'leading' : following,
+      lag: String(lag),
+      heardMs: lastFetchMs
+    }
+  })
+  const leader = { id: state.leader, epoch: state.epoch, highWatermark: String(state.highWatermark) }
+  return { leader, members, ...marginOf(members) }
+}
+
+function lastKnown({ quorumMembers }: Image): QuorumNode[] {
+  return Array.from(quorumMembers.values(), (member): QuorumNode => ({
+    id: member.nodeId,
+    address: addressText(member),
+    directoryId: member.directoryId || null,
+    isVoter: member.voter,
+    state: 'unknown',
+    lag: null,
+    heardMs: null
+  })).sort((a, b) => a.id - b.id)
+}
+
+/** How far the voters are from losing their majority. */
+export function marginOf(
+  members: readonly Pick<QuorumNode, 'isVoter' | 'state'>[]
+): Pick<QuorumView, 'spare' | 'summary'> {
+  const voters = members.filter(({ isVoter }) => isVoter)
+  const up = voters.filter(({ state }) => state !== 'silent').length
+  const spare = up - Math.floor(voters.length / 2) - 1
+  if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so none may fail' }
+  const noSpare = spare < 0 ? 'that is no majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata`
+  return {
+    spare,
+    summary: `${up} of ${counted(voters.length, 'voter')} up: ${spare > 0 ? `${spare} may fail` : noSpare}`
+  }
+}

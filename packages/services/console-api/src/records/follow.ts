@@ -1,0 +1,47 @@
+import { logPlace } from '@gregor/client'
+import { type Answer, eventStream, HttpError, type HttpRequest, rights } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import { offsetsAt } from '../topics/offsets.ts'
+import { topicOf } from '../topics/topic-of.ts'
+import type { TailProgress } from './answers.ts'
+import { chosenPartitions, silenceNotes } from './jump.ts'
+import { parsePositions } from './read/range.ts'
+import { Tail } from './read/tail.ts'
+import { TopicReader } from './read/topic-reader.ts'
+import { filterOf, readOptionsOf } from './view.ts'
+
+/** After records. It makes the rows of one event the limit for a second. */
+const pauseMs = 1000
+const idlePauseMs = 300
+const nothing: TailProgress = { rows: [], notes: [], skipped: null }
+
+/** Streams records as they are written. */
+export async function follow(request: HttpRequest): Promise<Answer> {
+  const { session, signal } = request
+  const topic = topicOf(request, rights.topic.read)
+  const fields = await Fields.of(request)
+  const options = readOptionsOf(fields)
+  // The offsets of a thousand partitions are too long for a header.
+  const positions = parsePositions(request.headers['last-event-id'] ?? fields.anyText('lastEventId'))
+  const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
+
+  async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
+    const current = topicOf(request, rights.topic.read)
+    if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was created anew. Reload the page.`)
+    const partitions = chosenPartitions(current, fields)
+    for (const { partition } of partitions) if (partition >= topic.partitions.length) tail.add(partition)
+    const ends = await offsetsAt(session.cluster, partitions, logPlace.latest, options)
+    const progress = await tail.advance(new Map(Array.from(ends, ([{ partition }, { offset }]) => [partition, offset])))
+    return { progress, silence: silenceNotes(partitions.filter((partition) => !ends.has(partition))) }
+  }
+
+  return eventStream(request, async (send) => {
+    for (let told: string | undefined; !signal.aborted;) {
+      const { progress = nothing, silence } = await look()
+      const event = { ...progress, notes: [...silence, ...progress.notes] }
+      if (progress !== nothing || told !== silence.join()) await send({ id: tail.id, data: JSON.stringify(event) })
+      told = silence.join()
+      await session.pause(progress === nothing ? idlePauseMs : pauseMs, signal)
+    }
+  })
+}

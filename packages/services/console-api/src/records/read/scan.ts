@@ -1,0 +1,81 @@
+import { CommandError } from '@gregor/client'
+import { httpErrorOf } from '@gregor/http'
+import type { RecordRow, ScanOrder, ScanProgress, ScanStop } from '../answers.ts'
+import { type Finding, Merge, type Wanted } from './merge.ts'
+import { offsetsIn, rangeText, type Span } from './range.ts'
+
+export interface ScanPlan {
+  readonly range: readonly Span[]
+  readonly order: ScanOrder
+  /** "Show": counts after the filter. */
+  readonly rowsMax: number
+  /** "Look through": counts before the filter. */
+  readonly bytesMax: number
+}
+
+export interface Sifted extends Finding {
+  /** What was looked through, without compression. */
+  readonly bytes: number
+  readonly notes: readonly string[]
+}
+
+/** Reads and filters one slice. */
+export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
+
+/** A slice costs something even if it has no records, so that every scan ends. */
+const sliceCostMin = 1024
+const notesMax = 5
+
+/** Reads a range slice by slice. It can be left after any step: its last report says where to go on. */
+export class Scan {
+  readonly #plan: ScanPlan
+  readonly #sift: Sift
+  readonly #merge: Merge
+  #rows: RecordRow[] = []
+  #notes: string[] = []
+  #bytes = 0
+
+  constructor(plan: ScanPlan, sift: Sift) {
+    this.#plan = plan
+    this.#sift = sift
+    this.#merge = new Merge(plan.range, plan.order, plan.rowsMax)
+  }
+
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** Reads one slice, or says why the scan is over. */
+  async step(): Promise<ScanStop | undefined> {
+    const wanted = this.#merge.wanted()
+    if (wanted === undefined) return this.#merge.isFull ? 'full' : 'unreadable'
+    if (this.#bytes >= this.#plan.bytesMax) return 'budget'
+    try {
+      const sifted = await this.#sift(wanted, this.#plan.order)
+      this.#bytes += Math.max(sliceCostMin, sifted.bytes)
+      this.#rows.push(...this.#merge.add(wanted.span.partition, sifted))
+      this.#notes.push(...sifted.notes)
+    } catch (error) {
+      if (!(error instanceof CommandError) || httpErrorOf(error).status === 403) throw error
+      this.#rows.push(...this.#merge.setAside(wanted.span.partition))
+      this.#notes.push(error.message)
+    }
+    return undefined
+  }
+
+  /** What has happened since the last report. With `stop`, it is the last. */
+  report(stop?: ScanStop): ScanProgress {
+    if (stop !== undefined) this.#rows.push(...this.#merge.flush())
+    const { rest, reachedMs = null } = this.#merge
+    const left = offsetsIn(rest)
+    return {
+      rows: this.#rows.splice(0),
+      notes: this.#notes.splice(0).slice(0, notesMax),
+      rest: rangeText(rest),
+      passed: String(offsetsIn(this.#plan.range) - left),
+      left: String(left),
+      reachedMs,
+      stop: stop !== undefined && left === 0 ? 'end' : stop
+    }
+  }
+}

@@ -1,0 +1,103 @@
+import { wayText } from '@gregor/admin/moves'
+import { explainPartition } from '@gregor/admin/why'
+import { brokerValues } from '@gregor/config'
+import { type HttpRequest, rights } from '@gregor/http'
+import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
+import { healthOf } from '../partition-health.ts'
+import type { LocalNode } from '../vitals/vitals.ts'
+import type {
+  PartitionExplanation,
+  TopicList,
+  TopicPartitionRow,
+  TopicPartitions,
+  TopicRow,
+  TopicSummary
+} from './answers.ts'
+import { extentsOf } from './extents.ts'
+import { gapsOf } from './gaps.ts'
+import { configOf, topicOf } from './topic-of.ts'
+import { isInternal } from './internal.ts'
+
+const worstFirst = ['offline', 'underMinIsr', 'underReplicated'] as const
+
+export function visibleTopics({ node, caller }: HttpRequest): TopicImage[] {
+  return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(rights.topic.describe, name))
+}
+
+/** Asks nobody, so it is as fast with thousands of topics and with brokers that are down. */
+export function listTopics(request: HttpRequest): TopicList {
+  const topics = visibleTopics(request)
+    .map(rowMaker(request))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const create = mayCreateAny(request) ? undefined : 'Create on a topic or the cluster'
+  return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
+}
+
+/** A right for some names is enough to open the form. */
+function mayCreateAny({ node, caller }: HttpRequest): boolean {
+  if (caller.may(rights.cluster.create) || caller.may(rights.topic.create, '*')) return true
+  return [...node.metadata.image.acls.values()].some(
+    ({ principal, resourceName }) =>
+      [caller.principal, 'User:*'].includes(principal) && caller.may(rights.topic.create, resourceName)
+  )
+}
+
+function rowMaker({ node }: HttpRequest): (topic: TopicImage) => TopicRow {
+  const judge = healthOf(node)
+  return ({ name, partitions }) => {
+    const healths = partitions.map(judge)
+    return {
+      name,
+      isInternal: isInternal(name),
+      partitions: partitions.length,
+      replicas: partitions[0] === undefined ? 0 : requiredReplicas(node.metadata.image, partitions[0]),
+      health: worstFirst.find((health) => healths.includes(health)) ?? 'inSync'
+    }
+  }
+}
+
+export function describeTopic(request: HttpRequest): TopicSummary {
+  const topic = topicOf(request, rights.topic.describe)
+  const lacks = (operation: keyof typeof rights.topic) => request.caller.lacks(rights.topic[operation], topic.name)
+  const config = configOf(request.node, topic.name)
+  const values = brokerValues(request.node.metadata.image, request.node.nodeId, request.node.config)
+  const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
+  return {
+    ...rowMaker(request)(topic),
+    isTiered: config['remote.storage.enable'],
+    keeps: lacks('describeConfigs') === undefined ? keeps : null,
+    undeleteMs: config['remote.storage.enable'] ? values['gregor.tier.undelete.ms'] : 0,
+    denied: { read: lacks('read'), write: lacks('write'), grow: lacks('alter'), delete: lacks('delete') }
+  }
+}
+
+export async function describePartitions(request: HttpRequest, local: LocalNode): Promise<TopicPartitions> {
+  const { node, caller } = request
+  const topic = topicOf(request, rights.topic.describe)
+  const partitions = [...topic.partitions]
+  const { starts, ends, sizes } = await extentsOf(request, partitions)
+  const judge = healthOf(node)
+  const rowOf = (partition: PartitionImage): TopicPartitionRow => ({
+    partition: partition.partition,
+    leader: partition.leader,
+    replicas: partition.replicas,
+    isr: partition.isr,
+    health: judge(partition),
+    gaps: gapsOf(partition, node.metadata.image, sizes),
+    sinceMs: local.onsetOf(partition)?.lackingMs ?? null,
+    start: starts.get(partition)?.offset.toString() ?? null,
+    end: ends.get(partition)?.offset.toString() ?? null,
+    bytes: sizes(partition.leader, partition) ?? null
+  })
+  const bytes = caller.lacks(rights.cluster.describe)
+  return {
+    partitions: partitions.map(rowOf),
+    denied: { bytes, why: bytes ?? caller.lacks(rights.topic.describeConfigs, topic.name) }
+  }
+}
+
+export async function explain({ session, param }: HttpRequest): Promise<PartitionExplanation> {
+  const { json } = await explainPartition(session, `${param('topic')}-${param('partition')}`)
+  const { acksAll, replicas, todo, move, tier } = json
+  return { acksAll, replicas, todo, tier: tier?.sentences ?? [], move: move && `It ${wayText(move)}.` }
+}

@@ -1,0 +1,49 @@
+import { groupBy } from '@gregor/base'
+import { byTopic, type Cluster, CommandError, partitionText } from '@gregor/client'
+import type { PartitionImage } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
+
+export interface TimedOffset {
+  readonly offset: number
+  readonly timestamp: number
+}
+
+/** Asks the leaders that the image names for ListOffsets. Partitions whose leader does not answer are left out. */
+export async function offsetsAt(
+  cluster: Cluster,
+  partitions: readonly PartitionImage[],
+  timestamp: number,
+  { readCommitted = false } = {}
+): Promise<ReadonlyMap<PartitionImage, TimedOffset>> {
+  const found = new Map<string, TimedOffset>()
+  async function ask(leader: number, led: readonly PartitionImage[]): Promise<void> {
+    const topics = byTopic(led).map(({ name, items }) => ({
+      name,
+      partitions: items.map(({ partition }) => ({ partitionIndex: partition, timestamp }))
+    }))
+    const connection = await cluster.broker(leader)
+    const answer = await connection.request(ListOffsetsApi, {
+      replicaId: -1,
+      isolationLevel: Number(readCommitted),
+      timeoutMs: 5000,
+      topics
+    })
+    for (const { name: topic, partitions: listed } of answer.topics) {
+      for (const own of listed) {
+        if (own.errorCode === ErrorCode.NONE) found.set(partitionText({ topic, partition: own.partitionIndex }), own)
+      }
+    }
+  }
+  const byLeader = groupBy(
+    partitions.filter(({ leader }) => leader >= 0),
+    ({ leader }) => leader
+  )
+  await Promise.all(Array.from(byLeader, ([leader, led]) => ask(leader, led).catch(ignoreSilence)))
+  const answered = partitions.filter((partition) => found.has(partitionText(partition)))
+  return new Map(answered.map((partition) => [partition, found.get(partitionText(partition))!]))
+}
+
+function ignoreSilence(error: unknown): void {
+  if (!(error instanceof CommandError)) throw error
+}

@@ -1,0 +1,40 @@
+import { some } from '@gregor/admin/health'
+import { type LeaderTier, type TierReports, tierSizes, tierTroubles, tierUrl, troubleText } from '@gregor/admin/tier'
+import { partitionText } from '@gregor/client'
+import { type HttpRequest, rights } from '@gregor/http'
+import { askHere } from '../ask-here.ts'
+import { sentence } from '../overview/words.ts'
+import type { TopicTier } from './answers.ts'
+import { topicOf } from './topic-of.ts'
+
+export async function describeTier(request: HttpRequest): Promise<TopicTier> {
+  const topic = topicOf(request, rights.topic.describe)
+  const denied = request.caller.lacks(rights.cluster.describe)
+  if (denied !== undefined) return { sizes: null, troubles: [], denied }
+  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic: topic.name }))
+  return {
+    sizes: partitions.length === topic.partitions.length ? tierSizes(partitions) : null,
+    troubles: tierTroubles(partitions).map((trouble) => {
+      const text = troubleText(trouble, ` in ${some(trouble.places.map(partitionText))}`)
+      return `${sentence(text)} ${sentence(trouble.todo)}`
+    })
+  }
+}
+
+/** About what `retention.bytes` counts, by partition: the bucket, and what it lacks. Unknown sizes are undefined. */
+export async function tieredSizes(
+  request: HttpRequest,
+  topic: string
+): Promise<ReadonlyMap<number, number | undefined>> {
+  if (!request.caller.may(rights.cluster.describe) || !request.caller.may(rights.topic.describe, topic))
+    return new Map()
+  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic }))
+  return new Map(
+    partitions.map((report) => [report.partition, report.remote && report.remote.bytes + onlyLocalBytes(report)])
+  )
+}
+
+function onlyLocalBytes({ localBytes, localStartOffset, tierEndOffset, logEndOffset }: LeaderTier): number {
+  const lacked = logEndOffset - Math.max(tierEndOffset, localStartOffset)
+  return lacked > 0 ? (localBytes * lacked) / (logEndOffset - localStartOffset) : 0
+}

@@ -1,0 +1,54 @@
+import { groupBy } from '@gregor/base'
+import { partitionText } from '@gregor/client'
+import { type HttpRequest, json, noContent, rights, type Route } from '@gregor/http'
+import { Fields } from '../fields.ts'
+import { groupLags } from '../groups/lags.ts'
+import { abortCoordinated, abortOrphan } from './abort.ts'
+import type { TransactionHold, TransactionsAnswer } from './answers.ts'
+import { openTransactions } from './open.ts'
+
+export const transactionsRoutes: readonly Route[] = [
+  {
+    method: 'GET',
+    path: '/console/api/transactions',
+    doc: 'Lists the open transactions, oldest first, and who waits for them.',
+    right: 'Describe on each transactional id and topic',
+    handle: async (request) => json(await listTransactions(request))
+  },
+  {
+    method: 'POST',
+    path: '/console/api/transactions/abort',
+    doc: 'Aborts a transaction.',
+    right: 'Write on the transactional id; without one, Alter on the cluster and Read on the topic',
+    handle: async (request) => {
+      const body = await Fields.of(request)
+      await (body.has('id') ? abortCoordinated(request, body) : abortOrphan(request, body))
+      return noContent
+    }
+  }
+]
+
+async function listTransactions(request: HttpRequest): Promise<TransactionsAnswer> {
+  const { caller } = request
+  const { transactions, missing } = await openTransactions(request)
+  const groups = transactions.length === 0 ? [] : (await groupLags(request, { seconds: false })).groups
+  const readers = groupBy(
+    groups.flatMap(({ id, partitions }) => partitions.map((lag) => ({ id, ...lag }))),
+    partitionText
+  )
+  const waitingAt = (hold: TransactionHold): string[] =>
+    (readers.get(partitionText(hold)) ?? [])
+      .filter(({ committedOffset }) => committedOffset <= Number(hold.offset))
+      .map(({ id }) => id)
+  const lacksToAbort = (id: string | null) =>
+    id === null ? caller.lacks(rights.cluster.alter) : caller.lacks(rights.transactionalId.write, id)
+  return {
+    transactions: transactions.map((transaction) => ({
+      ...transaction,
+      groups: [...new Set(transaction.holds.flatMap(waitingAt))],
+      denied: { abort: lacksToAbort(transaction.id) }
+    })),
+    missing,
+    isFiltered: !caller.may(rights.transactionalId.describe, '*')
+  }
+}

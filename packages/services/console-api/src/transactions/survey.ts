@@ -1,0 +1,91 @@
+import { logEnds } from '@gregor/admin/groups'
+import {
+  atBrokers,
+  atLeaders,
+  byTopic,
+  checked,
+  type Cluster,
+  partitionText,
+  type TopicPartition
+} from '@gregor/client'
+import type { HttpNode } from '@gregor/http'
+import { DescribeProducersApi } from '@gregor/protocol/messages/describe-producers'
+import { DescribeTransactionsApi, type TransactionState } from '@gregor/protocol/messages/describe-transactions'
+import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
+import { asBroker } from '../as-broker.ts'
+import type { OpenTransaction } from './answers.ts'
+import { matchWrites, type OpenWrite } from './match.ts'
+
+export interface Survey {
+  readonly transactions: readonly OpenTransaction[]
+  /** Writes that no coordinator will end. */
+  readonly orphans: readonly OpenWrite[]
+  readonly missing: string[]
+}
+
+const stateTopic = '__transaction_state'
+const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
+/** A leader answers a request in one turn of its event loop. */
+const partitionsPerStep = 500
+
+/** Compares partitions and coordinators. It needs all rights: a transaction that is hidden would look like one without a coordinator. */
+export async function surveyTransactions(node: HttpNode, partitions: () => readonly TopicPartition[]): Promise<Survey> {
+  const states = node.metadata.image.topicByName(stateTopic)
+  if (states === undefined) return { transactions: [], orphans: [], missing: [] }
+  return asBroker(node, async ({ cluster }) => {
+    const writes = await openWrites(cluster, partitions())
+    const { found, missing } = await atBrokers(cluster, (broker) => coordinatedBy(cluster, broker))
+    const asked = await cluster.brokers()
+    if (states.partitions.some(({ leader }) => !asked.has(leader)))
+      missing.push(`partitions of ${stateTopic} have no leader`)
+    const { transactions, unclaimed } = matchWrites(found, writes, node.clock.wallMs())
+    return { transactions, orphans: missing.length > 0 ? [] : await stillOpen(cluster, unclaimed), missing }
+  })
+}
+
+/** Leaves out the transactions that simply ended before their coordinator was asked. */
+async function stillOpen(cluster: Cluster, writes: readonly OpenWrite[]): Promise<OpenWrite[]> {
+  const placeOf = (write: OpenWrite): string => `${partitionText(write)}@${write.currentTxnStartOffset}`
+  const open = new Set((await openWrites(cluster, writes)).map(placeOf))
+  return writes.filter((write) => open.has(placeOf(write)))
+}
+
+async function coordinatedBy(cluster: Cluster, broker: number): Promise<TransactionState[]> {
+  const what = `transactions of broker ${broker}`
+  const coordinator = await cluster.broker(broker)
+  const listed = await coordinator.request(ListTransactionsApi, { stateFilters: openStates, producerIdFilters: [] })
+  checked(listed.errorCode, what)
+  const transactionalIds = listed.transactionStates.map(({ transactionalId }) => transactionalId)
+  if (transactionalIds.length === 0) return []
+  const { transactionStates } = await coordinator.request(DescribeTransactionsApi, { transactionalIds })
+  for (const { errorCode } of transactionStates) checked(errorCode, what)
+  return transactionStates.filter(({ transactionState }) => openStates.includes(transactionState))
+}
+
+async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
+  const steps: OpenWrite[][] = []
+  for (let at = 0; at < partitions.length; at += partitionsPerStep)
+    steps.push(await openWritesOfStep(cluster, partitions.slice(at, at + partitionsPerStep)))
+  return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+}
+
+/** Only partitions whose last stable offset is before their end are asked for their producers, which may be many. */
+async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
+  const ends = await logEnds(cluster, partitions)
+  const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))
+  const held = partitions.filter((partition) => endOf(partition)?.stableOffset !== endOf(partition)?.endOffset)
+  const writes: OpenWrite[] = []
+  await atLeaders(cluster, held, async (leader, led) => {
+    const { topics } = await leader.request(DescribeProducersApi, {
+      topics: byTopic(led).map(({ name, items }) => ({
+        name,
+        partitionIndexes: items.map(({ partition }) => partition)
+      }))
+    })
+    for (const { name: topic, partitions: answers } of topics)
+      for (const { partitionIndex: partition, activeProducers } of answers)
+        for (const producer of activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0))
+          writes.push({ topic, partition, endOffset: endOf({ topic, partition })?.endOffset ?? 0, ...producer })
+  })
+  return writes
+}

@@ -1,0 +1,62 @@
+import { expect, test } from '@jest/globals'
+import { type PartitionLag, positionText } from '@gregor/admin/groups'
+import { positionsToRead } from '../../src/groups/lag-seconds.ts'
+import { groupRow, lagTotal, lateFirst } from '../../src/groups/lag-total.ts'
+import { readersByTopic } from '../../src/groups/lags.ts'
+import { RecordTimes } from '../../src/groups/record-times.ts'
+
+function behind(topic: string, lag: number | null, lagSeconds: number | null = null): PartitionLag {
+  return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
+}
+
+test('records add up, and the partition with the oldest unread record is the worst', () => {
+  expect(lagTotal([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
+    lag: 91,
+    lagSeconds: 60,
+    worst: { topic: 'b' }
+  })
+})
+
+test('what is unknown never counts as up to date', () => {
+  expect(lagTotal([behind('a', null)])).toMatchObject({ lag: null, lagSeconds: null, worst: null })
+  expect(lagTotal([behind('a', 0, 0), behind('b', 5)])).toMatchObject({ lag: 5, lagSeconds: null })
+  const total = lagTotal([behind('a', 0, 0), behind('b', null)])
+  expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
+})
+
+test('each group gets a read before any gets two, and a shared position is read once', () => {
+  const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
+  expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
+    'b-0@10',
+    'd-0@99',
+    'c-0@20'
+  ])
+})
+
+test('the readers of a topic have only their lag in that topic', () => {
+  const readers = readersByTopic([
+    { id: 'billing', partitions: [behind('orders', 1, 1), behind('refunds', 50, 900)] },
+    { id: 'search', partitions: [behind('orders', 7, 30)] }
+  ])
+  expect(readers.get('orders')).toMatchObject([
+    { group: 'search', lag: 7 },
+    { group: 'billing', lag: 1, lagSeconds: 1 }
+  ])
+})
+
+test('only groups that are late leave their place in the list', () => {
+  const groups = [behind('a', 1, 1), behind('b', 9, 59), behind('c', 1, 60), behind('d', 1, 600)]
+  expect(groups.sort(lateFirst).map(({ topic }) => topic)).toEqual(['d', 'c', 'a', 'b'])
+})
+
+test('a time is remembered until its topic is replaced, and the lack of a record until the log grows', () => {
+  let topicId = 'first'
+  const times = new RecordTimes(() => topicId)
+  const [record, marker] = [behind('a', 5), behind('a', 1)]
+  times.set(record, 1000)
+  times.set(marker, Infinity)
+  expect(times.get(marker)).toBe(Infinity)
+  expect([record, marker].map((lag) => times.get({ ...lag, endOffset: 101 }))).toEqual([1000, undefined])
+  topicId = 'second'
+  expect(times.get(record)).toBeUndefined()
+})

@@ -1,0 +1,188 @@
+import type { BrokerInside } from '@gregor/kafka-api'
+import { anonymousPrincipal, principalText } from '@gregor/metadata'
+import type { Client } from '../acting/link.ts'
+import { HttpError } from '../http-error.ts'
+import type { HttpNode } from '../http-node.ts'
+import type { Headers } from '../message.ts'
+import type { Route } from '../route.ts'
+import { pause } from '../waiting.ts'
+import { isOfConsole } from './browser-rules.ts'
+import { Cookies } from './cookies.ts'
+import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
+import { passwordMechanisms, Passwords } from './passwords.ts'
+
+/** Who has sent a request. */
+export interface Visit {
+  readonly client: Client
+  /** The client has yet to log in. */
+  readonly isGuest: boolean
+  /** Whether its login still counts; undefined = there is none that could end. */
+  readonly isValid: (() => boolean) | undefined
+  readonly canLogIn: boolean
+  /** Resolves with a Set-Cookie header, or fails with 401. */
+  readonly logIn: (user: string, password: string) => Promise<string>
+  /** Returns a Set-Cookie header, and whom the client is taken for without its login. */
+  readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
+}
+
+interface AdmissionOptions {
+  readonly node: Pick<HttpNode, 'nodeId' | 'config' | 'metadata' | 'clock' | 'scheduler' | 'random'>
+  readonly broker: Pick<BrokerInside, 'audit' | 'scramUsers' | 'saslOf'>
+  readonly listeners: readonly KafkaListener[]
+}
+
+/** A client before it is known. */
+interface Stranger {
+  readonly arrival: Arrival
+  /** Those that it could use. */
+  readonly listeners: readonly KafkaListener[]
+  readonly isAtConsole: boolean
+}
+
+interface Identity {
+  readonly principal: string
+  readonly listener: KafkaListener
+  readonly isValid?: () => boolean
+}
+
+const nameLengthMax = 200
+
+/** Finds out who a client is, in the ways that the Kafka listeners allow. */
+export class Admission {
+  readonly #options: AdmissionOptions
+  readonly #passwords: Passwords
+  readonly #cookies: Cookies
+
+  constructor(options: AdmissionOptions) {
+    this.#options = options
+    this.#passwords = new Passwords(options.broker.scramUsers, options.node.random)
+    this.#cookies = new Cookies(options.node)
+  }
+
+  /** Fails with 401 or 403 unless the client may reach the route. */
+  async visit(route: Route, headers: Headers, arrival: Arrival): Promise<Visit> {
+    const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
+    const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
+    const stranger = { arrival, listeners, isAtConsole: isOfConsole(route) }
+    const identity =
+      this.#byCookie(stranger, headers) ?? (await this.#byHeader(stranger, headers)) ?? withoutLogin(stranger)
+    if (identity === undefined && route.access !== 'guests') throw unauthorized(stranger, howToLogIn(stranger))
+    const isSecure = arrival.tls !== undefined || headers['origin']?.startsWith('https:') === true
+    return {
+      client: clientOf(stranger, identity ?? { principal: anonymousPrincipal, listener: listeners[0]! }),
+      isGuest: identity === undefined,
+      isValid: identity?.isValid,
+      canLogIn: takesPasswords(stranger),
+      logIn: async (user, password) => {
+        const { listener } = await this.#byPassword(stranger, user, password)
+        return this.#cookies.issue(user, this.#passwords.versionOf(listener, user)!, isSecure)
+      },
+      logOut: () => ({ cookie: this.#cookies.withdraw(isSecure), principal: withoutLogin(stranger)?.principal })
+    }
+  }
+
+  #byCookie({ listeners, isAtConsole }: Stranger, { cookie }: Headers): Identity | undefined {
+    if (cookie === undefined || !isAtConsole) return undefined
+    for (const listener of listeners) {
+      const read = (): string | undefined =>
+        this.#cookies.userOf(cookie, (name) => this.#passwords.versionOf(listener, name))
+      const user = read()
+      if (user !== undefined) return { principal: principalOf(user), listener, isValid: () => read() === user }
+    }
+    return undefined
+  }
+
+  /** Credentials that no listener asks for are ignored: clients of a registry often send some anyway. */
+  async #byHeader(stranger: Stranger, { authorization = '' }: Headers): Promise<Identity | undefined> {
+    const [scheme = '', value = ''] = authorization.split(/ +/)
+    if (scheme.toLowerCase() === 'bearer' && takesTokens(stranger)) return this.#byToken(stranger, value)
+    if (scheme.toLowerCase() !== 'basic' || !takesPasswords(stranger)) return undefined
+    const [user = '', ...rest] = Buffer.from(value, 'base64').toString().split(':')
+    return this.#byPassword(stranger, user, rest.join(':'))
+  }
+
+  async #byPassword(stranger: Stranger, user: string, password: string): Promise<Identity> {
+    const passwords = this.#passwords
+    const listener = await passwords.listenerOf(stranger.listeners, {
+      user,
+      password,
+      address: stranger.arrival.remoteAddress
+    })
+    if (listener === undefined) return this.#refuse(stranger, { user, why: 'The user name or the password is wrong' })
+    const version = passwords.versionOf(listener, user)
+    return { principal: principalOf(user), listener, isValid: () => passwords.versionOf(listener, user) === version }
+  }
+
+  async #byToken(stranger: Stranger, token: string): Promise<Identity> {
+    const { broker, node } = this.#options
+    let refusal = { user: undefined as string | undefined, why: 'The token is not valid' }
+    for (const listener of stranger.listeners) {
+      const mechanism = broker.saslOf(listener.name)?.mechanisms.find(({ name }) => name === 'OAUTHBEARER')
+      const step = await mechanism?.begin()(Buffer.from(`n,,\u0001auth=Bearer ${token}\u0001\u0001`))
+      if (step?.type === 'refused') refusal = step
+      if (step?.type !== 'authenticated') continue
+      const endMs = node.clock.monotonicMs() + (step.validMs ?? Infinity)
+      return { principal: principalOf(step.user), listener, isValid: () => node.clock.monotonicMs() < endMs }
+    }
+    return this.#refuse(stranger, refusal)
+  }
+
+  async #refuse(
+    stranger: Stranger,
+    { user, why }: { readonly user: string | undefined; readonly why: string }
+  ): Promise<never> {
+    const { broker, node } = this.#options
+    const listener = stranger.listeners.find(({ sasl }) => sasl !== undefined) ?? stranger.listeners[0]!
+    const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, nameLengthMax))
+    const client = clientOf(stranger, { principal, listener })
+    broker.audit.refusedLogin(`HTTP ${client.remoteAddress}`, client, `A client could not log in over HTTP: ${why}`)
+    const delayMs = listener.sasl?.failureDelayMs ?? 0
+    if (delayMs > 0) await pause(node.scheduler, delayMs)
+    throw unauthorized(stranger, `${why}.`)
+  }
+}
+
+const principalOf = (user: string): string => principalText('User', user)
+
+const takesPasswords = ({ listeners }: Stranger): boolean =>
+  listeners.some((listener) => passwordMechanisms(listener).length > 0)
+
+const takesTokens = ({ listeners }: Stranger): boolean =>
+  listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
+
+/** Whom the certificate names, or nobody in particular, if a listener asks for no more. */
+function withoutLogin({ listeners, arrival }: Stranger): Identity | undefined {
+  const open = listeners.filter(({ sasl }) => sasl === undefined)
+  const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]
+  if (listener === undefined) return undefined
+  const user = certifiedUser(listener, arrival)
+  return { principal: user === undefined ? anonymousPrincipal : principalOf(user), listener }
+}
+
+function clientOf(
+  { arrival: { remoteAddress, remotePort }, isAtConsole }: Stranger,
+  { principal, listener }: Identity
+): Client {
+  return {
+    principal,
+    remoteAddress,
+    remotePort,
+    listener: listener.name,
+    clientId: isAtConsole ? 'gregor-console' : 'gregor-http'
+  }
+}
+
+function howToLogIn(stranger: Stranger): string {
+  return takesPasswords(stranger)
+    ? 'Log in with the name and the password of a Kafka user, as with curl --user NAME.'
+    : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
+}
+
+/** A challenge would make the browser show its own form in place of the console's. */
+function unauthorized(stranger: Stranger, message: string): HttpError {
+  const challenge = takesPasswords(stranger) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
+  return new HttpError(401, message, {
+    code: 40_101,
+    headers: stranger.isAtConsole ? {} : { 'www-authenticate': challenge }
+  })
+}

@@ -1,0 +1,109 @@
+import { createHmac, timingSafeEqual } from 'node:crypto'
+import { Gate, type Random } from '@gregor/base'
+import type { BrokerInside } from '@gregor/kafka-api'
+import type { PasswordMechanism } from '@gregor/config'
+import { saltPassword, scramKeys, type ScramMechanism } from '@gregor/protocol'
+import { HttpError } from '../http-error.ts'
+import type { KafkaListener } from './listeners.ts'
+
+export interface Attempt {
+  readonly user: string
+  readonly password: string
+  readonly address: string
+}
+
+type Users = Pick<NonNullable<BrokerInside['scramUsers']>, 'credential' | 'decoy'>
+
+const rememberedMax = 1000
+const waitingMax = 64
+const waitingOfAddressMax = 16
+
+export function passwordMechanisms({ sasl }: KafkaListener): PasswordMechanism[] {
+  return sasl?.mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER') ?? []
+}
+
+/** Checks passwords of SCRAM and PLAIN users. */
+export class Passwords {
+  readonly #users: Users | undefined
+  readonly #key: Uint8Array
+  /** The threads that derive keys also write the logs: logins get one of them. */
+  readonly #thread = new Gate(1)
+  /** The addresses of the attempts that wait for it. */
+  readonly #waiting: string[] = []
+  /** Checks that run or have succeeded, by a digest of user, password and credential: Basic sends them with every request. */
+  readonly #checks = new Map<string, Promise<boolean>>()
+
+  constructor(users: Users | undefined, random: Random) {
+    this.#users = users
+    this.#key = random.bytes(32)
+  }
+
+  /** A secret that changes with the user's password; undefined = the listener has no such user. */
+  versionOf(listener: KafkaListener, user: string): string | undefined {
+    const secrets = passwordMechanisms(listener).map(({ name, accounts }) =>
+      name === 'PLAIN' ? accounts.get(user) : this.#users!.credential(user, name)?.storedKey.toString('base64')
+    )
+    return secrets.some((secret) => secret !== undefined) ? JSON.stringify(secrets) : undefined
+  }
+
+  /** The listener that takes the password, if any. Fails with 429 when too many attempts wait. */
+  async listenerOf(listeners: readonly KafkaListener[], attempt: Attempt): Promise<KafkaListener | undefined> {
+    const { user, password } = attempt
+    const checks = listeners.map((listener) => {
+      const id = this.#digest([listener.name, user, password, this.versionOf(listener, user)]).toString('base64')
+      return { listener, id }
+    })
+    // A password that was right before waits behind nobody's guesses.
+    checks.sort((left, right) => Number(this.#checks.has(right.id)) - Number(this.#checks.has(left.id)))
+    for (const { listener, id } of checks) {
+      if (await (this.#checks.get(id) ?? this.#begin(id, listener, attempt))) return listener
+    }
+    return undefined
+  }
+
+  async #begin(id: string, listener: KafkaListener, attempt: Attempt): Promise<boolean> {
+    const waiting = this.#waiting
+    if (
+      waiting.length >= waitingMax ||
+      waiting.filter((other) => other === attempt.address).length >= waitingOfAddressMax
+    ) {
+      throw new HttpError(429, 'Too many logins are being checked. Try again.', { code: 42_901 })
+    }
+    if (this.#checks.size >= rememberedMax) this.#checks.clear()
+    const check = this.#thread.run(() => this.#isRight(listener, attempt))
+    this.#checks.set(id, check)
+    waiting.push(attempt.address)
+    let isRight = false
+    try {
+      isRight = await check
+      return isRight
+    } finally {
+      waiting.splice(waiting.indexOf(attempt.address), 1)
+      if (!isRight) this.#checks.delete(id)
+    }
+  }
+
+  async #isRight(listener: KafkaListener, attempt: Attempt): Promise<boolean> {
+    for (const { name, accounts } of passwordMechanisms(listener)) {
+      const isRight =
+        name === 'PLAIN'
+          ? timingSafeEqual(this.#digest([accounts.get(attempt.user)]), this.#digest([attempt.password]))
+          : await this.#isRightByScram(name, attempt)
+      if (isRight) return true
+    }
+    return false
+  }
+
+  /** A user who does not exist takes as long as a wrong password. */
+  async #isRightByScram(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
+    const credential = this.#users!.credential(user, mechanism) ?? this.#users!.decoy(user, mechanism)
+    const { storedKey } = scramKeys(mechanism, await saltPassword(mechanism, password, credential))
+    // The password may have changed in the meantime.
+    const present = this.#users!.credential(user, mechanism)
+    return present !== undefined && timingSafeEqual(storedKey, present.storedKey)
+  }
+
+  #digest(texts: readonly (string | undefined)[]): Buffer {
+    return createHmac('sha256', this.#key).update(JSON.stringify(texts)).digest()
+  }
+}

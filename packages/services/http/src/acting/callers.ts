@@ -1,0 +1,49 @@
+import { actor, type BrokerInside, resourceWords, type Right } from '@gregor/kafka-api'
+import { brokerPrincipal } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import type { Caller } from '../caller.ts'
+import { HttpError } from '../http-error.ts'
+import type { Client } from './link.ts'
+import { type SessionPorts, Sessions } from './sessions.ts'
+
+interface CallerPorts extends SessionPorts {
+  readonly broker: Pick<BrokerInside, 'authorizer' | 'audit'>
+}
+
+const timeoutMsByDefault = 10_000
+
+/** Lets handlers act as a client, under the broker's own authorizer and audit log. */
+export class Callers {
+  readonly #ports: CallerPorts
+  readonly #sessions: Sessions
+
+  constructor(ports: CallerPorts) {
+    this.#ports = ports
+    this.#sessions = new Sessions(ports)
+  }
+
+  of(client: Client): Caller {
+    const { broker, relay } = this.#ports
+    const connection = { ...client, id: -1 }
+    const authorizer = client.principal === brokerPrincipal ? undefined : broker.authorizer
+    const may: Caller['may'] = (right, name) => authorizer?.rightsOf(connection).has(right, name) ?? true
+    return {
+      principal: client.principal,
+      address: client.remoteAddress,
+      may,
+      lacks: (right, name) => (may(right, name) ? undefined : rightText(right, name)),
+      require: (right, name) => {
+        const failure = authorizer?.rightsOf(connection).check(right, name)
+        if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
+      },
+      changed: (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE),
+      openSession: ({ clientId = client.clientId, timeoutMs = timeoutMsByDefault } = {}) =>
+        this.#sessions.open({ ...client, clientId }, timeoutMs),
+      askBroker: (id, question) => relay.ask(id, client, question)
+    }
+  }
+}
+
+function rightText({ name: operation, resource }: Right, name: string | undefined): string {
+  return `${operation} on ${resource === 'cluster' ? 'the cluster' : `${resourceWords[resource]} ${name}`}`
+}

@@ -1,0 +1,66 @@
+import { type Scheduler, within } from '@gregor/base'
+import { CommandError, type Encode, type Wire } from '@gregor/client'
+import { frameOf, type Link, type LinkHandlers } from './link.ts'
+
+interface LinkWireOptions {
+  readonly broker: number
+  readonly clientId: string
+  readonly timeoutMs: number
+  readonly scheduler: Scheduler
+  readonly open: (handlers: LinkHandlers) => Link
+}
+
+/** Matches the responses on a link to their requests. */
+export class LinkWire implements Wire {
+  readonly clientId: string
+  readonly #options: LinkWireOptions
+  readonly #link: Link
+  /** In the order in which a broker answers. Undefined = the link has ended. */
+  readonly #waiting: ((frame: Buffer | undefined) => void)[] = []
+  #correlationId = 0
+  #whyEnded: string | undefined
+
+  constructor(options: LinkWireOptions) {
+    this.#options = options
+    this.clientId = options.clientId
+    this.#link = options.open({ onFrame: (frame) => this.#waiting.shift()?.(frame), onEnd: (why) => this.#end(why) })
+  }
+
+  get open(): boolean {
+    return this.#whyEnded === undefined
+  }
+
+  async exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
+    const timeoutMs = this.#options.timeoutMs + extraMs
+    this.#write(encode)
+    const answered = new Promise<Buffer | undefined>((resolve) => this.#waiting.push(resolve))
+    const frame = await within(this.#options.scheduler, timeoutMs, answered)
+    if (frame !== undefined) return frame
+    this.#end(`it took more than ${timeoutMs} ms`)
+    throw this.#failure()
+  }
+
+  async send(encode: Encode): Promise<void> {
+    this.#write(encode)
+  }
+
+  close(): void {
+    this.#end('the request has ended')
+  }
+
+  #write(encode: Encode): void {
+    if (!this.open) throw this.#failure()
+    this.#link.send(frameOf(encode(++this.#correlationId)))
+  }
+
+  #end(why: string): void {
+    if (!this.open) return
+    this.#whyEnded = why
+    this.#link.close()
+    for (const resolve of this.#waiting.splice(0)) resolve(undefined)
+  }
+
+  #failure(): CommandError {
+    return new CommandError(`broker ${this.#options.broker} does not answer: ${this.#whyEnded}`)
+  }
+}

@@ -1,0 +1,120 @@
+import { setMaxListeners } from 'node:events'
+import { Readable } from 'node:stream'
+import { addressText, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
+import type { Session } from '@gregor/admin'
+import { BrokerConnection, Cluster, CommandError, type Connection, handshake } from '@gregor/client'
+import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
+import type { OpenSession } from '../caller.ts'
+import type { HttpNode } from '../http-node.ts'
+import { pause } from '../waiting.ts'
+import type { Client } from './link.ts'
+import { LinkWire } from './link-wire.ts'
+import type { Relay } from './relay.ts'
+
+export interface SessionPorts {
+  readonly node: Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'scheduler' | 'random'>
+  readonly relay: Relay
+}
+
+/** Stands for this broker, whether it is registered or not. */
+const here: HostPort = { host: 'this broker', port: 0 }
+const adminTimeoutMs = 3000
+
+/** Commands that run for a request have nobody to talk to: they return their report. */
+const withoutTerminal = {
+  terminal: false,
+  print: async () => {},
+  remark: () => {},
+  progress: () => {},
+  status: () => {},
+  lines: () => Readable.from([]),
+  secret: async () => ''
+} satisfies Partial<Session>
+
+/** Gives `gregor` commands and other Kafka clients inside the broker their connections. */
+export class Sessions {
+  readonly #ports: SessionPorts
+  /** What each broker supports. That changes only with the metadata, and saves most requests a round trip. */
+  readonly #versions = new Map<number, ApiVersionsResponse>()
+
+  constructor(ports: SessionPorts) {
+    this.#ports = ports
+    ports.node.metadata.onDelta(() => this.#versions.clear())
+  }
+
+  open(client: Client, timeoutMs: number): OpenSession {
+    const { clock, scheduler, random } = this.#ports.node
+    const stop = new AbortController()
+    const stopping = stop.signal
+    setMaxListeners(0, stopping)
+    const dial = async (address: HostPort): Promise<Connection> => {
+      if (stopping.aborted) throw new CommandError('the request has ended')
+      return this.#dial(address, client, timeoutMs)
+    }
+    const cluster = new Cluster({ bootstrap: [here], dial, advice: 'try again, or ask another broker' })
+    return {
+      ...withoutTerminal,
+      ...this.#adminPaths(client, stopping),
+      cluster,
+      clock,
+      stopping,
+      // Even after the end it takes a turn: a loop that overlooks the end must not stall the broker.
+      pause: (delayMs, until = stopping) => (until.aborted ? pause(scheduler, 0) : pause(scheduler, delayMs, until)),
+      newId: () => randomUuid(random),
+      close: () => {
+        stop.abort()
+        cluster.close()
+      }
+    }
+  }
+
+  async #dial(address: HostPort, client: Client, timeoutMs: number): Promise<Connection> {
+    const { node, relay } = this.#ports
+    const broker = address === here ? node.nodeId : this.#brokerAt(address)
+    const { scheduler } = node
+    const { clientId } = client
+    const wire = new LinkWire({
+      broker,
+      clientId,
+      timeoutMs,
+      scheduler,
+      open: (handlers) => relay.link(broker, client, handlers)
+    })
+    try {
+      const versions = this.#versions.get(broker) ?? (await handshake(wire, address))
+      this.#versions.set(broker, versions)
+      return new BrokerConnection(wire, address, versions)
+    } catch (error) {
+      wire.close()
+      throw error
+    }
+  }
+
+  /** A broker that is gone may have left its address to another one. */
+  #brokerAt(address: HostPort): BrokerId {
+    const there = [...this.#ports.node.metadata.image.brokers.values()].filter(({ endpoints }) =>
+      endpoints.some(({ host, port }) => host === address.host && port === address.port)
+    )
+    const found = there.find(({ fenced }) => !fenced) ?? there[0]
+    if (found === undefined) throw new CommandError(`no broker of this cluster is at ${addressText(address)}`)
+    return found.id
+  }
+
+  /** The admin port of another node is seldom open to this one. */
+  #adminPaths(client: Client, signal: AbortSignal): Pick<Session, 'httpGet' | 'httpDate'> {
+    const { node, relay } = this.#ports
+    const get = (nodeId: number, url: string) =>
+      relay.ask(nodeId, client, { method: 'GET', url, signal, timeoutMs: adminTimeoutMs })
+    return {
+      httpGet: async (_host, _port, path, nodeId) => {
+        const { status, body } = await get(nodeId, path)
+        return { status, text: body.toString() }
+      },
+      httpDate: async (_host, _port, nodeId) => {
+        const startMs = node.clock.monotonicMs()
+        const date = (await get(nodeId, '/healthz').catch(() => undefined))?.headers['date']
+        return date === undefined ? undefined : { dateMs: Date.parse(date), tookMs: node.clock.monotonicMs() - startMs }
+      }
+    }
+  }
+}

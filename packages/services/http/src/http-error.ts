@@ -1,0 +1,65 @@
+import { asError } from '@gregor/base'
+import { CommandError, ExitCode } from '@gregor/client'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
+import { type Answer, json } from './answer.ts'
+import type { Headers } from './message.ts'
+
+/** A handler throws it to refuse a request. The message says what to do next. */
+export class HttpError extends Error {
+  override readonly name = 'HttpError'
+  readonly status: number
+  /** The `error_code` of Confluent's APIs, such as 40401; by default the status. */
+  readonly code: number
+  readonly headers: Headers
+
+  constructor(
+    status: number,
+    message: string,
+    options: { readonly code?: number; readonly headers?: Headers; readonly cause?: unknown } = {}
+  ) {
+    super(message, { cause: options.cause })
+    this.status = status
+    this.code = options.code ?? status
+    this.headers = { ...(status === 503 || status === 429 ? { 'retry-after': '1' } : {}), ...options.headers }
+  }
+}
+
+const statuses = new Map<number, number>([
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 403],
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED, 403],
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 403],
+  [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 403],
+  [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 404],
+  [ErrorCode.UNKNOWN_TOPIC_ID, 404],
+  [ErrorCode.GROUP_ID_NOT_FOUND, 404],
+  [ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, 404],
+  [ErrorCode.RESOURCE_NOT_FOUND, 404],
+  [ErrorCode.TOPIC_ALREADY_EXISTS, 409],
+  [ErrorCode.NON_EMPTY_GROUP, 409],
+  [ErrorCode.MESSAGE_TOO_LARGE, 413],
+  [ErrorCode.RECORD_LIST_TOO_LARGE, 413],
+  [ErrorCode.INVALID_RECORD, 422],
+  [ErrorCode.THROTTLING_QUOTA_EXCEEDED, 429],
+  [ErrorCode.UNKNOWN_SERVER_ERROR, 500]
+])
+
+/** The HTTP status for an error code of Kafka. */
+export function statusOf(errorCode: number): number {
+  return statuses.get(errorCode) ?? (errorInfo(errorCode).retriable ? 503 : 400)
+}
+
+/** What the client is told of anything that a handler throws. */
+export function httpErrorOf(cause: unknown): HttpError {
+  if (cause instanceof HttpError) return cause
+  if (!(cause instanceof CommandError)) return new HttpError(500, asError(cause).message, { cause })
+  if (cause.errorCode !== undefined) return new HttpError(statusOf(cause.errorCode), cause.message, { cause })
+  return new HttpError(cause.exitCode === ExitCode.usage ? 400 : 503, cause.message, { cause })
+}
+
+export function errorBody({ code, message }: HttpError): { readonly error_code: number; readonly message: string } {
+  return { error_code: code, message }
+}
+
+export function errorAnswer(error: HttpError): Answer {
+  return json(errorBody(error), error)
+}

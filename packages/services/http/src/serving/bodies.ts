@@ -1,0 +1,88 @@
+import { asError, type Scheduler, within } from '@gregor/base'
+import type { BrokerMemory } from '@gregor/kafka-api'
+import { HttpError } from '../http-error.ts'
+import type { Headers } from '../message.ts'
+import { onAbort } from '../waiting.ts'
+
+export const bodyBytesByDefault = 1024 * 1024
+const arrivalMs = 10_000
+const jsonLevelsMax = 100
+/** Of the memory for requests. The rest stays for Kafka requests, also for those that these bodies become. */
+const shareOfMemory = 1 / 4
+
+/** Reads whole bodies of requests, within the broker's memory. */
+export class Bodies {
+  readonly #pool: BrokerMemory['requests']
+  readonly #scheduler: Scheduler
+  #heldBytes = 0
+
+  constructor({ memory, scheduler }: { readonly memory: BrokerMemory; readonly scheduler: Scheduler }) {
+    this.#pool = memory.requests
+    this.#scheduler = scheduler
+  }
+
+  /** The body counts as used memory until `done` aborts. */
+  async read(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
+    const body = await within(this.#scheduler, arrivalMs, this.#collect(chunks, bytesMax, done))
+    if (body !== undefined) return body
+    const message = `The body did not arrive within ${arrivalMs / 1000} s. Send it faster, or in smaller requests.`
+    throw new HttpError(408, message, { headers: { connection: 'close' } })
+  }
+
+  async #collect(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
+    const parts: Buffer[] = []
+    let bytes = 0
+    onAbort(done, () => {
+      this.#heldBytes -= bytes
+      this.#pool.release(bytes)
+    })
+    for await (const chunk of chunks) {
+      if (done.aborted) throw new HttpError(503, 'The request has ended before its body. Send it again.')
+      if (bytes + chunk.length > bytesMax) {
+        throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send less at a time.`)
+      }
+      if (this.#heldBytes - bytes > this.#pool.bytesMax * shareOfMemory) {
+        throw new HttpError(503, 'Other requests use the memory of this broker (gregor.memory.max.bytes). Try again.')
+      }
+      bytes += chunk.length
+      this.#heldBytes += chunk.length
+      this.#pool.take(chunk.length)
+      parts.push(chunk)
+    }
+    return Buffer.concat(parts, bytes)
+  }
+}
+
+/** A compressed body would be taken for the record itself. Other values pass, since some clients name their charset here. */
+export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
+  if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return
+  throw new HttpError(415, `The body is compressed (Content-Encoding: ${encoding}). Send it without compression.`, {
+    headers: { 'accept-encoding': 'identity' }
+  })
+}
+
+/** Undefined when the body is empty. */
+export function parseJsonBody(body: Buffer): unknown {
+  if (body.length === 0) return undefined
+  const text = body.toString()
+  if (isTooDeep(text)) throw new HttpError(400, `The body is nested in more than ${jsonLevelsMax} levels.`)
+  try {
+    return JSON.parse(text)
+  } catch (cause) {
+    throw new HttpError(400, `The body is not JSON: ${asError(cause).message}`, { cause })
+  }
+}
+
+function isTooDeep(text: string): boolean {
+  let level = 0
+  let isInString = false
+  for (let at = 0; at < text.length && level <= jsonLevelsMax; at++) {
+    const character = text[at]
+    if (character === '\\') at++
+    else if (character === '"') isInString = !isInString
+    else if (isInString) continue
+    else if (character === '[' || character === '{') level++
+    else if (character === ']' || character === '}') level--
+  }
+  return level > jsonLevelsMax
+}

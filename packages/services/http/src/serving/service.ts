@@ -1,0 +1,234 @@
+import { setMaxListeners } from 'node:events'
+import { within } from '@gregor/base'
+import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
+import { brokerPrincipal, scramResourceType } from '@gregor/metadata'
+import { Admission } from '../access/admission.ts'
+import { checkBrowserRules, isOfConsole } from '../access/browser-rules.ts'
+import type { Arrival, KafkaListener } from '../access/listeners.ts'
+import { visits } from '../access/session-routes.ts'
+import { Callers } from '../acting/callers.ts'
+import type { Client } from '../acting/link.ts'
+import { type AcceptedRelay, type OpenRelay, Relay } from '../acting/relay.ts'
+import { type Answer, type WholeAnswer, whole } from '../answer.ts'
+import { errorAnswer, HttpError, httpErrorOf } from '../http-error.ts'
+import type { HttpNode } from '../http-node.ts'
+import { pathOf } from '../message.ts'
+import { httpMetrics } from '../metrics.ts'
+import type { HttpRequest } from '../request.ts'
+import type { Route } from '../route.ts'
+import { onAbort } from '../waiting.ts'
+import { Bodies, requirePlainBody } from './bodies.ts'
+import { type Incoming, requestOf } from './exchange.ts'
+import { Parts, stops } from './parts.ts'
+import { type Match, Router, unknownPath } from './router.ts'
+
+export interface HttpServiceOptions {
+  readonly node: Omit<HttpNode, 'self' | 'stopping' | 'part' | 'authorizer' | 'memory'>
+  readonly broker: BrokerInside
+  readonly listeners: readonly KafkaListener[]
+  /** Why the node does not serve Kafka clients; undefined = it does. */
+  readonly whyNotServing: () => string | undefined
+  readonly openRelay: OpenRelay
+  /** Called at the first request. */
+  readonly loadRoutes: () => Promise<readonly Route[]>
+  readonly streamsMax: number
+}
+
+/** How long requests, and then parts, may take to end when the node stops. */
+const graceMs = 1000
+/** How soon a request ends after its login has expired. */
+const loginCheckMs = 1000
+
+/** Serves the routes of one node: finds the route, admits the client, calls the handler. */
+export class HttpService {
+  readonly node: HttpNode
+  readonly #options: HttpServiceOptions
+  readonly #stop = new AbortController()
+  readonly #parts = new Parts()
+  readonly #inFlight = new Map<Incoming, Promise<unknown>>()
+  /** Each ends a request in progress if its login is no longer valid. */
+  readonly #loginChecks = new Set<() => void>()
+  readonly #admission: Admission
+  readonly #relay: Relay
+  readonly #callers: Callers
+  readonly #bodies: Bodies
+  readonly #log: LogLimiter
+  #router: Promise<Router> | undefined
+  #streams = 0
+
+  constructor(options: HttpServiceOptions) {
+    const { node, broker, listeners } = options
+    this.#options = options
+    this.#relay = new Relay({ ...options, answer: (incoming, client) => this.#answerBroker(incoming, client) })
+    this.#callers = new Callers({ node, broker, relay: this.#relay })
+    const listener = listeners[0]?.name ?? ''
+    this.node = {
+      ...node,
+      authorizer: broker.authorizer,
+      memory: broker.memory,
+      self: this.#callers.of({
+        principal: brokerPrincipal,
+        remoteAddress: '',
+        remotePort: 0,
+        listener,
+        clientId: 'gregor'
+      }),
+      stopping: this.#stop.signal,
+      part: (part) => this.#parts.of(part, this.node)
+    }
+    setMaxListeners(0, this.#stop.signal)
+    this.#admission = new Admission(options)
+    this.#bodies = new Bodies(this.node)
+    this.#log = new LogLimiter(node.logger, node.clock)
+    node.metadata.onDelta(({ configs }) => {
+      if (configs.some(({ type }) => type === scramResourceType)) for (const check of this.#loginChecks) check()
+    })
+    node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
+  }
+
+  /** Answers a client through `send`. Rejects when the answer has begun and cannot be completed. */
+  serve(incoming: Incoming, arrival: Arrival, send: (answer: Answer) => Promise<void>): Promise<void> {
+    return this.#track(incoming, async () => {
+      const answer = await this.#answerClient(incoming, arrival)
+      await send(answer).catch((error: unknown) => {
+        throw this.#refusal(error, incoming)
+      })
+    })
+  }
+
+  /** Serves another broker that asks in the name of a client. */
+  acceptRelay(stream: AcceptedRelay): void {
+    this.#relay.accept(stream)
+  }
+
+  /** Ends streams, lets other requests finish for a moment, and closes what routes have opened. */
+  async close(): Promise<void> {
+    const { scheduler } = this.node
+    this.#stop.abort()
+    await within(scheduler, graceMs, Promise.allSettled(this.#inFlight.values()))
+    for (const { end } of this.#inFlight.keys()) end.abort()
+    await within(scheduler, graceMs, this.#parts.close(this.node))
+    this.#relay.close()
+  }
+
+  #track<Result>(incoming: Incoming, work: () => Promise<Result>): Promise<Result> {
+    const done = work().finally(() => {
+      this.#inFlight.delete(incoming)
+      incoming.end.abort()
+    })
+    this.#inFlight.set(incoming, done)
+    return done
+  }
+
+  async #answerClient(incoming: Incoming, arrival: Arrival): Promise<Answer> {
+    const { clock, metrics } = this.node
+    const startMs = clock.monotonicMs()
+    let route = 'none'
+    let answer: Answer
+    try {
+      const match = await this.#find(incoming)
+      route = `${match.route.method} ${match.route.path}`
+      answer = await match.route.handle(await this.#admit(incoming, match, arrival))
+      if (typeof answer.body === 'function') this.#countStream(incoming)
+    } catch (error) {
+      answer = errorAnswer(this.#refusal(error, incoming))
+    }
+    metrics.counter(httpMetrics.requests, { route, status: String(answer.status) }).inc()
+    metrics.histogram(httpMetrics.seconds, { route }).observe((clock.monotonicMs() - startMs) / 1000)
+    return answer
+  }
+
+  #answerBroker(incoming: Incoming, client: Client): Promise<WholeAnswer> {
+    return this.#track(incoming, async () => {
+      try {
+        const match = await this.#find(incoming)
+        this.#checkServing(match.route)
+        return whole(await match.route.handle(this.#requestOf(incoming, match, { client, isForwarded: true })))
+      } catch (error) {
+        return whole(errorAnswer(this.#refusal(error, incoming)))
+      }
+    })
+  }
+
+  async #find({ method, url }: Incoming): Promise<Match> {
+    const router = await (this.#router ??= this.#options.loadRoutes().then((routes) => new Router(routes)))
+    if (this.#stop.signal.aborted) throw stops(this.node)
+    return router.find(method, pathOf(url))
+  }
+
+  async #admit(incoming: Incoming, match: Match, arrival: Arrival): Promise<HttpRequest> {
+    const { route } = match
+    if (route.access === 'brokers') throw unknownPath(pathOf(incoming.url))
+    checkBrowserRules(route, incoming, this.node)
+    this.#checkServing(route)
+    const visit = await this.#admission.visit(route, incoming.headers, arrival)
+    requirePlainBody(incoming.headers)
+    if (visit.isValid !== undefined) this.#endWithLogin(incoming, route, visit.isValid)
+    const request = this.#requestOf(incoming, match, { client: visit.client, isForwarded: false })
+    visits.set(request, visit)
+    return request
+  }
+
+  #requestOf(
+    incoming: Incoming,
+    match: Match,
+    { client, isForwarded }: { readonly client: Client; readonly isForwarded: boolean }
+  ): HttpRequest {
+    const caller = this.#callers.of(client)
+    return requestOf(incoming, { ...match, caller, isForwarded, node: this.node, bodies: this.#bodies })
+  }
+
+  /** Until a broker serves, its users and ACLs may be out of date. Where there are none, the console can show what is wrong. */
+  #checkServing(route: Route): void {
+    const { whyNotServing, broker } = this.#options
+    const why = whyNotServing()
+    if (why === undefined || (route.access === 'guests' && route.method === 'GET')) return
+    if (isOfConsole(route) && broker.authorizer === undefined && broker.scramUsers === undefined) return
+    throw new HttpError(
+      503,
+      `Broker ${this.node.nodeId} does not serve yet (${why}). Try again, or ask another broker.`
+    )
+  }
+
+  #endWithLogin({ end }: Incoming, route: Route, isValid: () => boolean): void {
+    const { scheduler } = this.node
+    const check = (): void => {
+      timer.cancel()
+      if (isValid()) timer = scheduler.after(loginCheckMs, check)
+      else end.abort()
+    }
+    let timer = scheduler.after(loginCheckMs, check)
+    // A change in the console may be the one that ends the login, and its response should still arrive.
+    if (route.method === 'GET' || !isOfConsole(route)) this.#loginChecks.add(check)
+    onAbort(end.signal, () => {
+      timer.cancel()
+      this.#loginChecks.delete(check)
+    })
+  }
+
+  #countStream({ end }: Incoming): void {
+    const { streamsMax } = this.#options
+    if (this.#streams >= streamsMax) {
+      throw new HttpError(
+        503,
+        `This broker has ${streamsMax} open streams, which is its limit. Close one, or ask another broker.`
+      )
+    }
+    this.#streams++
+    const forget = onAbort(this.#stop.signal, () => end.abort())
+    onAbort(end.signal, () => {
+      this.#streams--
+      forget()
+    })
+  }
+
+  /** Logs what is a fault of the broker. */
+  #refusal(error: unknown, { method, url, end }: Incoming): HttpError {
+    const refusal = httpErrorOf(error)
+    if (refusal === error || refusal.status !== 500) return refusal
+    if (this.#stop.signal.aborted) return stops(this.node)
+    if (!end.signal.aborted)
+      this.#log.error('failed', { err: error, method, path: pathOf(url) }, 'An HTTP request failed')
+    return refusal
+  }
+}

@@ -1,0 +1,112 @@
+import { once } from 'node:events'
+import { text } from 'node:stream/consumers'
+import { expect, test } from '@jest/globals'
+import type { SaslSettings } from '@gregor/config'
+import { scramCredentialRecord } from '@gregor/metadata'
+import { saltPassword, scramKeys } from '@gregor/protocol'
+import { openHttp } from '../../../../../test/support/http.ts'
+import { until } from '../../../../../test/support/until.ts'
+import { Passwords } from '../../src/access/passwords.ts'
+import { eventStream } from '../../src/index.ts'
+import { route, serve } from '../support/served-node.ts'
+
+const scram = 'SCRAM-SHA-256'
+const sasl: SaslSettings = {
+  mechanisms: [
+    { name: 'PLAIN', accounts: new Map([['bob', 'b:ö']]), lifetimeMs: 0, own: undefined },
+    { name: scram, accounts: new Map(), lifetimeMs: 0, own: undefined }
+  ],
+  failureDelayMs: 0,
+  frameBytesMax: 0
+}
+const routes = [
+  route('GET /who'),
+  route('GET /console/api/who'),
+  route('GET /tail', (request) => eventStream(request, async () => void (await once(request.signal, 'abort'))))
+]
+const ofConsole = { 'x-gregor-console': '1' }
+
+async function start(failureDelayMs = 0) {
+  const node = await serve(routes, { sasl: { ...sasl, failureDelayMs } })
+  const setPassword = async (password: string): Promise<void> => {
+    const salted = { salt: Buffer.from('salt'), iterations: 4096 }
+    const keys = scramKeys(scram, await saltPassword(scram, password, salted))
+    node.harness.cluster.replay([scramCredentialRecord('alice', scram, { ...salted, ...keys })])
+  }
+  await setPassword('a')
+  const login = await node.ask('/console/api/session', { json: { user: 'alice', password: 'a' }, headers: ofConsole })
+  const [setCookie = ''] = login.headers['set-cookie']!
+  const cookie = setCookie.split(';')[0]!
+  const statusWith = (shown: string) => node.status('/console/api/who', { headers: { cookie: `a=b; ${shown}` } })
+  return { ...node, setPassword, setCookie, cookie, statusWith }
+}
+
+test('without logins everybody is anonymous, whatever credentials they send', async () => {
+  const { ask } = await serve(routes)
+  expect((await ask('/who', { user: 'admin:x' })).json).toBe('User:ANONYMOUS')
+})
+
+test('users of SCRAM and PLAIN log in by Basic, and others are asked to', async () => {
+  const { ask } = await start()
+  expect((await ask('/who', { user: 'alice:a' })).json).toBe('User:alice')
+  expect((await ask('/who', { user: 'bob:b:ö' })).json).toBe('User:bob')
+  expect(await ask('/who')).toMatchObject({
+    status: 401,
+    headers: { 'www-authenticate': expect.stringMatching(/^Basic/) }
+  })
+  expect((await ask('/console/api/who')).headers['www-authenticate']).toBeUndefined()
+  expect((await ask('/console/api/session')).json).toMatchObject({ principal: null, canLogIn: true })
+})
+
+test.each(['alice:b', 'bob:', 'carol:a', ':'])('%s is audited, waits, and learns nothing about users', async (user) => {
+  const { ask, harness } = await start(100)
+  const timers = harness.time.timerCount
+  const answer = ask('/who', { user })
+  await until('it waits', () => harness.time.timerCount > timers)
+  harness.time.advance(100)
+  expect((await answer).json).toEqual({ error_code: 40_101, message: 'The user name or the password is wrong.' })
+  expect(JSON.stringify(harness.logger)).toContain('could not log in over HTTP')
+})
+
+test('the cookie counts for the console only, unchanged, and for eight hours', async () => {
+  const { status, statusWith, cookie, setCookie, harness } = await start()
+  expect(setCookie).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/)
+  expect(await status('/who', { headers: { cookie } })).toBe(401)
+  expect(await statusWith(cookie.replace(/=[^.]+/, `=${btoa('bob')}`))).toBe(401)
+  expect(await statusWith(cookie.replace('.', '.9'))).toBe(401)
+  harness.time.advance(8 * 3_600_000 - 1)
+  expect(await statusWith(cookie)).toBe(200)
+  harness.time.advance(1)
+  expect(await statusWith(cookie)).toBe(401)
+})
+
+test('logging out removes the cookie', async () => {
+  const { ask, cookie } = await start()
+  expect(await ask('/console/api/session', { method: 'DELETE', headers: { ...ofConsole, cookie } })).toMatchObject({
+    json: { principal: null },
+    headers: { 'set-cookie': [expect.stringContaining('=; Max-Age=0')] }
+  })
+})
+
+test('a new password ends the old one, its cookies and its streams', async () => {
+  const { url, status, statusWith, cookie, setPassword, harness } = await start()
+  const stream = await openHttp(`${url}/tail`, { user: 'alice:a' })
+  await setPassword('new')
+  expect([await statusWith(cookie), await status('/who', { user: 'alice:a' })]).toEqual([401, 401])
+  harness.time.advance(1000)
+  expect(await text(stream)).toBe('')
+})
+
+test('many wrong passwords are turned away, while known ones and other addresses get in', async () => {
+  const { harness } = await start()
+  const passwords = new Passwords(harness.listen().inside().scramUsers, harness.ports.random)
+  const listener = { name: 'A', address: '', clientAuth: undefined, sasl }
+  const check = (user: string, password: string, address = 'one') =>
+    passwords.listenerOf([listener], { user, password, address })
+  await check('alice', 'a')
+  const wrong = Array.from({ length: 17 }, (_, index) => check('alice', String(index)))
+  const right = Promise.all([check('alice', 'a'), check('bob', 'b:ö', 'other')])
+  await expect(wrong.pop()).rejects.toMatchObject({ status: 429 })
+  expect(await right).toEqual([listener, listener])
+  expect(new Set(await Promise.all(wrong))).toEqual(new Set([undefined]))
+})

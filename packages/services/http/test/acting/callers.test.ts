@@ -1,0 +1,57 @@
+import { expect, test } from '@jest/globals'
+import { DescribeLogDirsApi } from '@gregor/protocol/messages/describe-log-dirs'
+import { ErrorCode } from '@gregor/protocol'
+import { allow, authorizer } from '../../../../broker/kafka-api/test/support/acls.ts'
+import { type HttpRequest, json, noContent, rights } from '../../src/index.ts'
+import { route, serve } from '../support/served-node.ts'
+
+const config = { 'authorizer.class.name': authorizer }
+
+async function describeDirs({ cluster }: HttpRequest['session']): Promise<number> {
+  return (await (await cluster.any()).request(DescribeLogDirsApi, { topics: [] })).errorCode
+}
+
+test('Kafka requests have the rights of the caller at that moment, and those of the node itself have all', async () => {
+  const dirs = route('GET /dirs', async ({ session }) => json(await describeDirs(session)))
+  const { ask, harness, service } = await serve([dirs], { config })
+  expect((await ask('/dirs')).json).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+  expect(await describeDirs(service.node.self.openSession())).toBe(ErrorCode.NONE)
+  allow(harness, rights.cluster.describe)
+  expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
+})
+
+test('a missing right is named, and audited only when it was required', async () => {
+  const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(rights.topic.delete, 'orders')))
+  const requires = route('GET /requires', ({ caller }) => {
+    caller.require(rights.topic.delete, 'orders')
+    return noContent
+  })
+  const { ask, status, harness } = await serve([lacks, requires], { config })
+  expect((await ask('/lacks')).json).toBe('Delete on topic orders')
+  expect(JSON.stringify(harness.logger)).not.toContain('refused')
+  expect(await status('/requires')).toBe(403)
+  expect(JSON.stringify(harness.logger)).toContain('refused')
+  allow(harness, rights.topic.delete)
+  expect(await status('/requires')).toBe(204)
+})
+
+test('the session of a request ends with it', async () => {
+  let kept!: HttpRequest['session']
+  const { ask } = await serve([route('GET /dirs', async ({ session }) => json(await describeDirs((kept = session))))])
+  await ask('/dirs')
+  await expect(describeDirs(kept)).rejects.toThrow('the request has ended')
+})
+
+test('a forwarded request keeps its caller and body, and loses its credentials', async () => {
+  const forwarding = route('POST /at/{broker}', async (request) =>
+    request.isForwarded
+      ? json([request.caller.principal, await request.json(), 'authorization' in request.headers])
+      : request.forward(Number(request.param('broker')))
+  )
+  const { ask } = await serve([forwarding])
+  expect((await ask('/at/1', { json: 7, user: 'a:b' })).json).toEqual(['User:ANONYMOUS', 7, false])
+  expect((await ask('/at/9', { json: 7 })).json).toEqual({
+    error_code: 503,
+    message: 'Broker 9 does not answer: it is not in the cluster.'
+  })
+})

@@ -1,0 +1,118 @@
+import { once } from 'node:events'
+import { request as send, type IncomingMessage } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { describe, expect, test } from '@jest/globals'
+import { openHttp } from '../../../../../test/support/http.ts'
+import { until } from '../../../../../test/support/until.ts'
+import { authorizer } from '../../../../broker/kafka-api/test/support/acls.ts'
+import { content, eventStream, HttpError, json, type Part } from '../../src/index.ts'
+import { route, serve } from '../support/served-node.ts'
+
+const echo = route('POST /echo', async (request) => json(await request.json()))
+const tail = route('GET /tail', (request) =>
+  eventStream(request, async (emit) => {
+    await emit({ id: '1', data: 'a\nevent: b' })
+    await once(request.signal, 'abort')
+  })
+)
+
+test('errors are JSON, and only those of the broker are logged', async () => {
+  const { ask, harness } = await serve([route('GET /bug', () => Promise.reject(new Error('broken')))])
+  expect((await ask('/none')).json).toEqual({ error_code: 404, message: expect.stringContaining('/console/') })
+  expect(JSON.stringify(harness.logger)).not.toContain('request failed')
+  expect((await ask('/bug')).json).toEqual({ error_code: 500, message: 'broken' })
+  expect(JSON.stringify(harness.logger)).toContain('request failed')
+})
+
+test('a route for brokers is not there for clients', async () => {
+  const { status, service } = await serve([{ ...route('GET /inner'), access: 'brokers' }])
+  expect(await status('/inner')).toBe(404)
+  expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
+})
+
+test('a broker that does not serve yet shows only the console, and only where no rights can be out of date', async () => {
+  const routes = [route('GET /who'), route('GET /console/api/who')]
+  const whyNotServing = () => 'no quorum'
+  const open = await serve(routes, { whyNotServing })
+  expect([await open.status('/who'), await open.status('/console/api/who')]).toEqual([503, 200])
+  const secured = await serve(routes, { whyNotServing, config: { 'authorizer.class.name': authorizer } })
+  expect(await secured.ask('/console/api/who')).toMatchObject({
+    status: 503,
+    text: expect.stringContaining('no quorum')
+  })
+})
+
+describe('a body', () => {
+  const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
+
+  test('that is compressed is refused, and not taken for the data itself', async () => {
+    const { status } = await serve([echo])
+    const sent = (encoding: string) => status('/echo', { body: '1', headers: { 'content-encoding': encoding } })
+    expect([await sent('gzip'), await sent('Identity')]).toEqual([415, 200])
+  })
+
+  test.each([
+    ['100 levels', 200, nested(100)],
+    ['101 levels', 400, nested(101)],
+    ['brackets in a text', 200, JSON.stringify(`"${nested(200)}`)],
+    ['no JSON', 400, '{'],
+    ['a mebibyte', 200, '1'.padEnd(2 ** 20)],
+    ['a byte more', 413, '1'.padEnd(2 ** 20 + 1)]
+  ])('of %s gets %d, and gives its memory back', async (_, expected, body) => {
+    const { status, service } = await serve([echo])
+    expect(await status('/echo', { body })).toBe(expected)
+    expect(service.node.memory.requests.usedBytes).toBe(0)
+  })
+
+  test('must arrive within ten seconds', async () => {
+    const { url, service, harness } = await serve([echo])
+    const request = send(`${url}/echo`, { method: 'POST' }).on('error', () => {})
+    request.write('[1,')
+    await until('the body has begun', () => service.node.memory.requests.usedBytes === 3)
+    harness.time.advance(10_000)
+    const [response] = (await once(request, 'response')) as [IncomingMessage]
+    expect([response.statusCode, service.node.memory.requests.usedBytes]).toEqual([408, 0])
+  })
+})
+
+describe('a stream', () => {
+  test('has comments while it is silent, and says goodbye before the parts of the node are closed', async () => {
+    const { url, service, harness, status } = await serve([tail])
+    const part: Part<string[]> = { open: () => [], close: (state) => void state.push('closed') }
+    const state = service.node.part(part)
+    const response = await openHttp(`${url}/tail`)
+    harness.time.advance(15_000)
+    await service.close()
+    expect(await text(response)).toMatch(/^id: 1\ndata: a\ndata: event: b\n\n:\n\nretry: \d+\nevent: bye\n/)
+    expect([state, await status('/tail')]).toEqual([['closed'], 503])
+  })
+
+  test('tells a failure as an event', async () => {
+    const failing = () => Promise.reject(new HttpError(404, 'Gone.'))
+    const { ask } = await serve([route('GET /tail', (request) => eventStream(request, failing))])
+    expect((await ask('/tail')).text).toBe('event: error\ndata: {"error_code":404,"message":"Gone."}\n\n')
+  })
+
+  test('beyond the limit is refused until another one ends', async () => {
+    const { url, ask, status } = await serve([tail])
+    const [first] = await Promise.all([openHttp(`${url}/tail`), openHttp(`${url}/tail`)])
+    expect(await ask('/tail')).toMatchObject({ status: 503, headers: { 'retry-after': '1' } })
+    first.destroy()
+    await until('there is room', async () => (await status('/tail', { method: 'HEAD' })) === 200)
+  })
+
+  test('waits for a client that does not read, and what is unsent counts as memory', async () => {
+    const chunk = Buffer.alloc(32 * 2 ** 20)
+    let isWritten = false
+    const large = content('text/plain', async ({ write }) => {
+      await write(chunk)
+      isWritten = true
+    })
+    const { url, service } = await serve([route('GET /large', () => large)])
+    const response = await openHttp(`${url}/large`)
+    const { answers } = service.node.memory
+    expect([isWritten, answers.usedBytes]).toEqual([false, chunk.length])
+    response.destroy()
+    await until('the memory is free', () => isWritten && answers.usedBytes === 0)
+  })
+})

@@ -1,0 +1,53 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { afterEach } from '@jest/globals'
+import { BrokerId } from '@gregor/base'
+import { http, type HttpOptions } from '../../../../../test/support/http.ts'
+import { Harness, type HarnessOptions } from '../../../../broker/kafka-api/test/support/harness.ts'
+import { json, type Route } from '../../src/index.ts'
+import { HttpService, type HttpServiceOptions, serveRequest, sessionRoutes } from '../../src/server.ts'
+
+/** `line`: as in 'GET /topics'. By default it answers with the caller's principal. */
+export function route(line: string, handle: Route['handle'] = ({ caller }) => json(caller.principal)): Route {
+  const [method, path] = line.split(' ') as [Route['method'], string]
+  return { method, path, doc: '', right: '', handle }
+}
+
+const stops: (() => void)[] = []
+afterEach(() => {
+  for (const stop of stops.splice(0)) stop()
+})
+
+/** Serves routes on a port, at broker 1 of a made-up cluster whose clock stands still. It ends with the test. */
+export async function serve(
+  routes: readonly Route[],
+  options: HarnessOptions & Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay'>> = {}
+) {
+  const harness = new Harness(options)
+  const service = new HttpService({
+    node: {
+      ...harness.ports,
+      nodeId: BrokerId(1),
+      version: '1.2.3',
+      config: harness.config,
+      recordsIn: () => 0,
+      connectionsMax: 50
+    },
+    broker: harness.listen().inside(),
+    listeners: [{ name: 'PLAINTEXT', address: '', clientAuth: undefined, sasl: options.sasl }],
+    whyNotServing: () => undefined,
+    openRelay: () => undefined,
+    loadRoutes: async () => [...routes, ...sessionRoutes],
+    streamsMax: 2,
+    ...options
+  })
+  const arrival = { remoteAddress: '127.0.0.1', remotePort: 1, localAddress: '127.0.0.1', isAtClientPort: false }
+  const server = createServer((request, response) => void serveRequest(service, { request, response, arrival }))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  stops.push(() => server.close().closeAllConnections())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const ask = (path: string, request?: HttpOptions) => http(url + path, request)
+  const status = async (path: string, request?: HttpOptions) => (await ask(path, request)).status
+  return { harness, service, url, ask, status }
+}

@@ -1,0 +1,176 @@
+import { asError } from '@gregor/base'
+import { type AbortedTransaction, answerText, createAbortedFilter, logPlace } from '@gregor/client'
+import type { HttpNode } from '@gregor/http'
+import {
+  type Api,
+  batchesOf,
+  buildRecordBatch,
+  ErrorCode,
+  errorInfo,
+  hasValidCrc,
+  isControl,
+  prepareZstd,
+  recordsOf
+} from '@gregor/protocol'
+import { FetchApi } from '@gregor/protocol/messages/fetch'
+import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
+import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { errors } from '../core/errors.ts'
+import type { StoreRecord } from '../core/records.ts'
+import type { LoggedRecord } from '../core/state.ts'
+import { isSameTerm, type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
+import { claimTopic, createTopic, topicExists } from './topic-admin.ts'
+
+const LIST_OFFSETS_VERSION = 7
+/** The first version of Produce and of Fetch that names topics by their ids. */
+const TOPIC_IDS_VERSION = 13
+const asConsumer = { replicaId: -1, isolationLevel: 1 }
+const answerMs = 3000
+const appendMs = 10_000
+const fetchBytes = 256 * 1024
+const decompressedBytesMax = 64 * 1024 * 1024
+
+/** `_schemas`, through the requests that brokers send each other. They need none of the memory that waiting producers hold. */
+export class BrokerLog implements SchemasLog {
+  readonly #node: HttpNode
+
+  constructor(node: HttpNode) {
+    this.#node = node
+  }
+
+  async term(): Promise<Term | undefined> {
+    // Another broker may have created the topic a moment ago.
+    if (this.#knownTerm() === undefined && !(await topicExists(this.#node))) return undefined
+    const term = this.#knownTerm()
+    if (term === undefined || term.leader < 0) throw new Unavailable('it has no leader')
+    return term
+  }
+
+  create(): Promise<void> {
+    return createTopic(this.#node)
+  }
+
+  claim(): Promise<void> {
+    return claimTopic(this.#node)
+  }
+
+  end(term: Term): Promise<number> {
+    return this.#offsetAt(term, logPlace.latest)
+  }
+
+  async read(term: Term, offset: number, maxWaitMs: number): ReturnType<SchemasLog['read']> {
+    const partitions = [
+      { partition: 0, currentLeaderEpoch: term.epoch, fetchOffset: offset, partitionMaxBytes: fetchBytes }
+    ]
+    const request = {
+      ...asConsumer,
+      maxWaitMs,
+      minBytes: 1,
+      maxBytes: fetchBytes,
+      topics: [{ topicId: term.topicId, partitions }]
+    }
+    const { responses } = await this.#ask(term, FetchApi, {
+      version: TOPIC_IDS_VERSION,
+      request,
+      deadlineMs: maxWaitMs + answerMs
+    })
+    const answer = responses[0]?.partitions[0]
+    if (answer?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      return { records: [], next: await this.#offsetAt(term, logPlace.earliest) }
+    }
+    const { records, abortedTransactions } = served(answer)
+    if (records === null || records.length === 0) return { records: [], next: offset }
+    await prepareZstd()
+    const next = ([...batchesOf(records)].at(-1)?.lastOffset ?? -1) + 1
+    return { records: this.#recordsIn(records, offset, abortedTransactions ?? []), next }
+  }
+
+  async append(term: Term, records: readonly StoreRecord[]): Promise<number> {
+    const timestamp = this.#node.clock.wallMs()
+    const batch = buildRecordBatch({
+      records: records.map(({ key, value }) => ({
+        key: Buffer.from(key),
+        value: value === null ? null : Buffer.from(value),
+        timestamp
+      }))
+    })
+    const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
+    const request = { transactionalId: null, acks: -1, timeoutMs: appendMs, topicData }
+    // A request to this broker itself reaches the partition in the same turn, so the term cannot end in between.
+    if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
+    const { responses } = await this.#ask(term, ProduceApi, {
+      version: TOPIC_IDS_VERSION,
+      request,
+      deadlineMs: appendMs
+    })
+    const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
+    if (errorCode !== ErrorCode.NONE) throw appendError(errorCode, answerText(errorCode, errorMessage))
+    return baseOffset + records.length
+  }
+
+  #knownTerm(): Term | undefined {
+    const topic = this.#node.metadata.image.topicByName(schemasTopic)
+    const partition = topic?.partitions[0]
+    return topic && partition && { topicId: topic.id, leader: partition.leader, epoch: partition.leaderEpoch }
+  }
+
+  async #offsetAt(term: Term, timestamp: number): Promise<number> {
+    const partitions = [{ partitionIndex: 0, currentLeaderEpoch: term.epoch, timestamp }]
+    const request = { ...asConsumer, timeoutMs: answerMs, topics: [{ name: schemasTopic, partitions }] }
+    const { topics } = await this.#ask(term, ListOffsetsApi, {
+      version: LIST_OFFSETS_VERSION,
+      request,
+      deadlineMs: answerMs
+    })
+    return served(topics[0]?.partitions[0]).offset
+  }
+
+  #ask<Request, RequestInput, Response, ResponseInput>(
+    { leader }: Term,
+    api: Api<Request, RequestInput, Response, ResponseInput>,
+    call: { readonly version: number; readonly request: RequestInput; readonly deadlineMs: number }
+  ): Promise<Response> {
+    return this.#node.brokers.ask(leader, api, call).catch((cause: unknown) => {
+      throw new Unavailable(`broker ${leader} leads it and does not answer (${asError(cause).message})`, { cause })
+    })
+  }
+
+  *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
+    const isAborted = createAbortedFilter(bytes, aborted)
+    for (const batch of batchesOf(bytes)) {
+      // To skip it would lose schemas that another replica still has, and give their ids to others.
+      if (!hasValidCrc(bytes, batch.position)) {
+        throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
+      }
+      if (isAborted(batch) || isControl(batch.attributes)) continue
+      try {
+        for (const { key, value, offset, timestamp } of recordsOf(bytes, {
+          at: batch.position,
+          decompressedBytesMax
+        })) {
+          if (offset >= from) yield { key: key?.toString() ?? '', value: value?.toString() ?? null, offset, timestamp }
+        }
+      } catch (error) {
+        const problem = asError(error).message
+        this.#node.logger.warn(
+          { offset: batch.baseOffset },
+          `the schema registry skips a batch of ${schemasTopic}: ${problem}`
+        )
+      }
+    }
+  }
+}
+
+function served<Answer extends { readonly errorCode: number }>(answer: Answer | undefined): Answer {
+  if (answer?.errorCode === ErrorCode.NONE) return answer
+  throw new Unavailable(answerText(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
+}
+
+function appendError(errorCode: number, problem: string): Error {
+  if (errorCode === ErrorCode.NOT_ENOUGH_REPLICAS) return new Unavailable(problem)
+  if (errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE) {
+    return errors.tooLarge(`The change is too large for topic ${schemasTopic}: ${problem}`)
+  }
+  if (!errorInfo(errorCode).retriable) return errors.store(`Topic ${schemasTopic} refused the change: ${problem}`)
+  return errors.timeout(`The change is not confirmed, but may still take effect: ${problem}`)
+}

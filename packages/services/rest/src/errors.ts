@@ -1,0 +1,68 @@
+import { CommandError } from '@gregor/client'
+import { HttpError, httpErrorOf } from '@gregor/http'
+import { ErrorCode } from '@gregor/protocol'
+
+/** The values of `error_code` in Confluent's REST API. Their first three digits are the HTTP status. */
+export const RestCode = {
+  malformed: 400,
+  refusedByKafka: 40002,
+  forbidden: 40301,
+  notFound: 404,
+  noTopic: 40401,
+  noPartition: 40402,
+  noInstance: 40403,
+  notAcceptable: 406,
+  otherFormat: 40601,
+  registryFailed: 40801,
+  conflict: 409,
+  subscribedOtherwise: 40901,
+  instanceExists: 40902,
+  wrongState: 40903,
+  lockLost: 41001,
+  tooLarge: 413,
+  unsupportedType: 415,
+  invalid: 422,
+  noKeySchema: 42201,
+  noValueSchema: 42202,
+  misfit: 42203,
+  invalidConsumerConfig: 42204,
+  invalidSchema: 42205,
+  tooMany: 42901,
+  kafkaFailed: 50002,
+  unavailable: 503
+} as const
+export type RestCode = (typeof RestCode)[keyof typeof RestCode]
+
+/** By the kind of a fault in the work on a schema. */
+export const faultCodes = {
+  schema: RestCode.invalidSchema,
+  payload: RestCode.misfit,
+  limit: RestCode.tooLarge,
+  busy: RestCode.unavailable
+} as const
+
+/** Sent with 503, where Confluent has 500: balancers and `curl --retry` then wait and try again. */
+const worthRetryCode = 50003
+
+export function refusal(code: RestCode, message: string): HttpError {
+  const status = code < 1000 ? code : Math.floor(code / 100)
+  return new HttpError(status, message, { code: status === 503 ? worthRetryCode : code })
+}
+
+/** What the client is told of a failure, with Confluent's code. Anything but a refusal is a bug, and is thrown again. */
+export function restErrorOf(cause: unknown): HttpError {
+  if (!(cause instanceof HttpError || cause instanceof CommandError)) throw cause
+  const error = httpErrorOf(cause)
+  const code = codeFor(error.status, cause instanceof CommandError ? cause.errorCode : undefined)
+  return code === undefined ? error : refusal(code, error.message)
+}
+
+function codeFor(status: number, kafkaCode: number | undefined): RestCode | undefined {
+  if (status === 403) return RestCode.forbidden
+  if (status === 429) return RestCode.tooMany
+  if (status === 503) return RestCode.unavailable
+  if (kafkaCode === undefined) return undefined
+  if (kafkaCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return RestCode.noTopic
+  if (status === 400 || status === 409) return RestCode.refusedByKafka
+  return status === 500 ? RestCode.kafkaFailed : undefined
+}

@@ -1,0 +1,173 @@
+import { isUtf8 } from 'node:buffer'
+import { parseTime } from '@gregor/admin'
+import { parseSpan, spanWords } from '@gregor/admin/format/span'
+import { CommandError } from '@gregor/client'
+import type { HttpError, HttpRequest } from '@gregor/http'
+import {
+  isJsonArray,
+  isJsonObject,
+  isUnicode,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseJson
+} from '@gregor/schemas'
+import { refusal, RestCode } from '../errors.ts'
+
+const depthMax = 100
+const itemsMax = 10_000
+const int32Max = 2 ** 31 - 1
+
+/** JSON whose numbers keep their digits. */
+export function parsed(bytes: Buffer, what = 'The body'): Json {
+  if (!isUtf8(bytes)) throw refusal(RestCode.malformed, `${what} is not JSON: it is not UTF-8.`)
+  const result = parseJson(bytes.toString(), depthMax)
+  if (!result.ok) throw refusal(RestCode.malformed, `${what} is not JSON: ${result.error}.`)
+  return result.value
+}
+
+/** The object in the body of a request. An empty body is an empty object. */
+export async function bodyOf(request: HttpRequest, code: RestCode = RestCode.invalid): Promise<Fields> {
+  const bytes = await request.body()
+  return new Fields(bytes.length === 0 ? new Map() : (parsed(bytes) ?? new Map()), code)
+}
+
+/** An empty parameter counts as absent. */
+export const queryOf = ({ query }: Pick<HttpRequest, 'query'>): Fields =>
+  new Fields(new Map([...query].filter(([, value]) => value !== '')), RestCode.malformed)
+
+/**
+ * Reads named values of a client, and names the one that is wrong. Absent values and nulls are undefined. Numbers and booleans
+ * may be in quotes, as Confluent's clients send them.
+ */
+export class Fields {
+  readonly #object: JsonObject
+  readonly #code: RestCode
+  readonly #prefix: string
+
+  /** `code` is that of the errors. `path` says where the object is in the body. */
+  constructor(json: Json, code: RestCode, path = '') {
+    if (!isJsonObject(json)) throw refusal(code, `${path === '' ? 'The body' : `"${path}"`} must be a JSON object.`)
+    this.#object = json
+    this.#code = code
+    this.#prefix = path === '' ? '' : `${path}.`
+  }
+
+  /** Refuses all other names: a misspelt one would else be lost in silence. */
+  only(names: readonly string[], code = this.#code): this {
+    const unknown = [...this.#object.keys()].find((name) => !names.includes(name))
+    if (unknown === undefined) return this
+    throw refusal(code, `"${this.#prefix}${unknown}" is not known here. Known are: ${names.join(', ')}.`)
+  }
+
+  json(name: string): NonNullable<Json> | undefined {
+    return this.#object.get(name) ?? undefined
+  }
+
+  text(name: string): string | undefined {
+    const value = this.json(name)
+    if (typeof value === 'string' && !isUnicode(value))
+      throw this.wrong(name, 'valid Unicode, but it has half of a surrogate pair')
+    if (value === undefined || typeof value === 'string') return value
+    if (typeof value === 'boolean') return String(value)
+    if (value instanceof JsonNumber) return value.text
+    throw this.wrong(name, 'a single value, not a list or an object')
+  }
+
+  /** A text for a request of Kafka, whose strings are short. It is a copy: a part of the body would keep all of it in memory. */
+  name(name: string): string | undefined {
+    const text = this.text(name)
+    if (text === undefined) return undefined
+    const bytes = Buffer.from(text)
+    if (bytes.length >= 2 ** 15) throw this.wrong(name, 'shorter than 32 KiB')
+    return bytes.toString()
+  }
+
+  integer(name: string, { min = 0, max = int32Max } = {}): number | undefined {
+    const text = this.text(name)
+    if (text === undefined) return undefined
+    if (/^-?\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text)
+    throw this.wrong(name, `a whole number from ${min} to ${max}`)
+  }
+
+  long(name: string): number | undefined {
+    return this.integer(name, { max: Number.MAX_SAFE_INTEGER - 1 })
+  }
+
+  /** ISO 8601, or milliseconds since 1970. */
+  time(name: string, expected = 'a time as in 2026-11-21T12:00:00Z, or milliseconds since 1970'): number | undefined {
+    const text = this.text(name)
+    if (text === undefined || this.json(name) instanceof JsonNumber) return this.long(name)
+    try {
+      // In a query, the plus of a time zone arrives as a space unless it was escaped.
+      const time = parseTime(text.replace(/(?<=:[\d.]{2,12}) (?=\d)/, '+'))
+      if (time >= 0 && Number.isSafeInteger(time)) return time
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error
+    }
+    throw this.wrong(name, expected)
+  }
+
+  /** A length of time in milliseconds. Only 0 needs no unit. */
+  span(name: string): number | undefined {
+    const text = this.text(name)
+    const ms = text === '0' ? 0 : parseSpan(text ?? '')
+    if (text !== undefined && ms === undefined) throw this.wrong(name, spanWords)
+    return ms
+  }
+
+  /** In any case. */
+  choice<const Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const text = this.text(name)?.toLowerCase()
+    const chosen = choices.find((choice) => choice.toLowerCase() === text)
+    if (text !== undefined && chosen === undefined) throw this.wrong(name, `one of: ${choices.join(', ')}`)
+    return chosen
+  }
+
+  flag(name: string): boolean | undefined {
+    const chosen = this.choice(name, ['true', 'false'])
+    return chosen === undefined ? undefined : chosen === 'true'
+  }
+
+  base64(name: string): Buffer | undefined {
+    const value = this.json(name)
+    if (value === undefined) return undefined
+    if (typeof value === 'string' && /^[\w+/-]*={0,2}$/.test(value) && value.length % 4 !== 1)
+      return Buffer.from(value, 'base64')
+    throw this.wrong(name, 'a string in base64, because the format is binary')
+  }
+
+  object(name: string): Fields | undefined {
+    const value = this.json(name)
+    return value === undefined ? undefined : new Fields(value, this.#code, this.#prefix + name)
+  }
+
+  /** `read` gets each item as a field, as in `list('ids', (item, at) => item.integer(at))`. */
+  list<Item>(name: string, read: (item: Fields, at: string) => Item | undefined): Item[] | undefined {
+    const items = this.json(name)
+    if (items === undefined) return undefined
+    if (!isJsonArray(items)) throw this.wrong(name, 'a list')
+    if (items.length > itemsMax)
+      throw refusal(
+        RestCode.tooLarge,
+        `"${this.#prefix}${name}" has more than ${itemsMax} items. Send several requests.`
+      )
+    return items.map((value, index) => {
+      const at = `${this.#prefix}${name}[${index}]`
+      const item = new Fields(new Map([[at, value]]), this.#code)
+      return read(item, at) ?? item.missing(at)
+    })
+  }
+
+  objects(name: string): Fields[] | undefined {
+    return this.list(name, (item, at) => item.object(at))
+  }
+
+  missing(name: string): never {
+    throw refusal(this.#code, `"${this.#prefix}${name}" is missing.`)
+  }
+
+  wrong(name: string, expected: string): HttpError {
+    return refusal(this.#code, `"${this.#prefix}${name}" must be ${expected}.`)
+  }
+}

@@ -1,0 +1,149 @@
+import type { Timer } from '@gregor/base'
+import { type Delivery, type Outcome, type ShareConsumer, takeByPriority, type Verdict } from '@gregor/client'
+import type { HttpNode } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { type Taker, Takers, type Wish } from './takers.ts'
+
+export const recordsPerTakeMax = 500
+/** From each leader. A larger batch still comes whole. */
+const fetchBytesMax = 1 << 20
+/** A round asks for what the takers of its beginning want. It is short, because they may go away. */
+const roundMsMax = 250
+/** Without takers and locks a member leaves after this time, so that its group can be moved or deleted. */
+const idleMsMax = 5000
+/** How long a partition may be out of reach before an empty take says so. A new group needs a moment for its state. */
+const obstacleMsMax = 5000
+const lookEveryMs = 1000
+
+export type Consumer = Pick<
+  ShareConsumer,
+  'join' | 'subscribe' | 'take' | 'acknowledge' | 'close' | 'obstacle' | 'locksHeld'
+>
+
+export interface MemberOptions {
+  readonly node: Pick<HttpNode, 'clock' | 'scheduler'>
+  readonly topics: readonly string[]
+  /** share.topic.priority */
+  readonly priority: () => readonly string[]
+  /** Called before the member joins. */
+  readonly prepare: () => Promise<void>
+  /** It fetches from every partition. */
+  readonly consumer: Consumer
+  /** Called once, when the member has nothing left to do. */
+  readonly onIdle: () => void
+}
+
+/**
+ * One member of a share group that works for any number of HTTP workers. It acquires only what they wait for. It is subscribed
+ * only while a partition may lack its state in the group: otherwise it would be assigned partitions that other members then miss.
+ */
+export class QueueMember {
+  readonly #options: MemberOptions
+  readonly #takers = new Takers()
+  readonly #take: Consumer['take']
+  #hasJoined = false
+  #isServing = false
+  #isSubscribed = true
+  #hasFailed = false
+  #busyAtMs: number
+  #obstacle: { readonly why: string; readonly sinceMs: number } | undefined
+  #timer: Timer
+  /** As of the last round or look. */
+  locksHeld = 0
+
+  constructor(options: MemberOptions) {
+    this.#options = options
+    this.#take = takeByPriority(options.consumer, options.topics, options.priority)
+    this.#busyAtMs = this.#nowMs
+    this.#timer = options.node.scheduler.after(lookEveryMs, this.#look)
+  }
+
+  /** It serves no more takes, but its receipts still count. */
+  get hasFailed(): boolean {
+    return this.#hasFailed
+  }
+
+  take(wish: Wish): Promise<readonly Delivery[]> {
+    const taken = this.#takers.add(wish)
+    if (!this.#isServing) void this.#serve()
+    return taken
+  }
+
+  acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
+    this.#busyAtMs = this.#nowMs
+    return this.#options.consumer.acknowledge(lock, verdict)
+  }
+
+  async release(deliveries: readonly Delivery[]): Promise<void> {
+    await Promise.all(deliveries.map(({ lock }) => this.acknowledge(lock, 'release')))
+  }
+
+  close(): Promise<void> {
+    this.#timer.cancel()
+    for (const taker of this.#takers.all) taker.resolve([])
+    return this.#options.consumer.close()
+  }
+
+  get #nowMs(): number {
+    return this.#options.node.clock.monotonicMs()
+  }
+
+  async #serve(): Promise<void> {
+    this.#isServing = true
+    try {
+      if (!this.#hasJoined) await this.#options.prepare().then(() => this.#options.consumer.join())
+      this.#hasJoined = true
+      while (this.#takers.size > 0) await this.#round(this.#takers.all)
+    } catch (error) {
+      this.#hasFailed = true
+      this.#takers.fail(error)
+    }
+    this.#isServing = false
+    this.#obstacle = undefined
+    this.#busyAtMs = this.#nowMs
+  }
+
+  /** A taker is not sent away during a round: the records that come for it would have used up a try. */
+  async #round(takers: readonly Taker[]): Promise<void> {
+    const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
+    const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
+    const deliveries = await this.#take({
+      recordsMax: Math.min(wanted, recordsPerTakeMax),
+      bytesMax: fetchBytesMax,
+      waitMs: Math.min(Math.max(leftMs, 0), roundMsMax)
+    })
+    this.locksHeld = this.#options.consumer.locksHeld
+    this.#noteObstacle()
+    if (deliveries.length > 0) await this.release(this.#takers.handOut(deliveries))
+    else for (const taker of takers) if (taker.endMs <= this.#nowMs) this.#answerEmpty(taker)
+  }
+
+  #noteObstacle(): void {
+    const why = this.#options.consumer.obstacle
+    this.#obstacle = why === undefined ? undefined : { why, sinceMs: this.#obstacle?.sinceMs ?? this.#nowMs }
+    if (why !== undefined) this.#subscribe(true)
+  }
+
+  /** An empty answer means that all partitions were asked. */
+  #answerEmpty(taker: Taker): void {
+    if (this.#obstacle === undefined) return taker.resolve([])
+    const { why, sinceMs } = this.#obstacle
+    if (this.#nowMs - sinceMs < obstacleMsMax) return
+    taker.reject(refusal(RestCode.unavailable, `Not all partitions can be asked for records (${why}). Try again.`))
+  }
+
+  #subscribe(isSubscribed: boolean): void {
+    if (isSubscribed === this.#isSubscribed) return
+    this.#isSubscribed = isSubscribed
+    this.#options.consumer.subscribe(isSubscribed ? this.#options.topics : [])
+  }
+
+  readonly #look = (): void => {
+    const { node, consumer, onIdle } = this.#options
+    this.locksHeld = consumer.locksHeld
+    const isIdle = this.#hasFailed || this.#nowMs - this.#busyAtMs >= idleMsMax
+    if (isIdle && !this.#isServing && this.locksHeld === 0) return onIdle()
+    if (this.#hasJoined && this.#obstacle === undefined) this.#subscribe(false)
+    this.#timer = node.scheduler.after(lookEveryMs, this.#look)
+  }
+}

@@ -1,0 +1,114 @@
+import { beginAtEarliest } from '@gregor/admin/queues'
+import { ShareConsumer } from '@gregor/client'
+import type { Caller, HttpNode, Part } from '@gregor/http'
+import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
+import { refusal, RestCode } from '../errors.ts'
+import { decompressedBytesMax, headersMax } from '../reading/cursor.ts'
+import { retrying } from '../waiting.ts'
+import { QueueMember } from './queue-member.ts'
+import { memberKeyBytes } from './receipts.ts'
+import { shareConfigOf } from './share-config.ts'
+
+/** How long an acknowledgement in a group with order by key waits for a partition's new leader. */
+const newLeaderWaitMs = 3000
+
+const membersMax = 200
+const locksMax = 50_000
+
+/** The workers of one user that take from the same topics in the same group share a member. */
+interface Queue {
+  readonly principal: string
+  readonly group: string
+  /** Sorted. */
+  readonly topics: readonly string[]
+}
+
+export interface Membership extends Queue {
+  /** Names the member in receipts. */
+  readonly key: string
+  readonly member: QueueMember
+  readonly close: () => Promise<void>
+}
+
+/** The members of share groups that a broker keeps for HTTP workers. */
+class QueueMembers {
+  readonly #node: HttpNode
+  readonly #byKey = new Map<string, Membership>()
+
+  constructor(node: HttpNode) {
+    this.#node = node
+  }
+
+  /** Nobody finds the members of another user. */
+  find(key: string, { principal, group }: Omit<Queue, 'topics'>): Membership | undefined {
+    const found = this.#byKey.get(key)
+    return found?.principal === principal && found.group === group ? found : undefined
+  }
+
+  /** The member that takes for a caller. */
+  of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
+    const all = [...this.#byKey.values()]
+    if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= locksMax)
+      throw refusal(RestCode.tooMany, `Workers hold ${locksMax} records from this broker. Accept or release some.`)
+    const ofGroup = all.filter((known) => known.group === group)
+    const own = ofGroup.find(
+      (known) =>
+        known.principal === caller.principal && known.topics.join() === topics.join() && !known.member.hasFailed
+    )
+    if (own !== undefined) return own
+    const { values } = this.#node.config
+    this.#requireRoom(ofGroup.length, this.#partOf(values['group.share.max.size']), `group ${group}`)
+    const sessions = this.#partOf(values['group.share.max.share.sessions'])
+    this.#requireRoom(all.length, Math.min(sessions, membersMax), 'share groups')
+    return this.#open(caller, { principal: caller.principal, group, topics })
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
+  }
+
+  /** All brokers together leave half of a limit to Kafka clients. */
+  #partOf(limit: number): number {
+    return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
+  }
+
+  #requireRoom(count: number, countMax: number, where: string): void {
+    if (count < countMax) return
+    throw refusal(
+      RestCode.tooMany,
+      `This broker has its limit of ${countMax} members in ${where}. It needs one for each user and list of topics. Use fewer of them, or another broker.`
+    )
+  }
+
+  #open(caller: Caller, queue: Queue): Membership {
+    const node = this.#node
+    const { group, topics } = queue
+    const key = Buffer.from(node.random.bytes(memberKeyBytes)).toString('hex')
+    const remark = (why: string): void => node.logger.warn({ group, why }, 'HTTP workers do not get their records')
+    const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
+    const consumer = new ShareConsumer(session, {
+      group,
+      topics,
+      everyPartition: true,
+      newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? newLeaderWaitMs : 0),
+      unpack: { bytesMax: decompressedBytesMax, headersMax }
+    })
+    const close = (): Promise<void> => {
+      this.#byKey.delete(key)
+      return member.close().finally(session.close)
+    }
+    const member = new QueueMember({
+      node,
+      topics,
+      consumer,
+      prepare: () => retrying(session, () => beginAtEarliest(session, queue)),
+      priority: () => (topics.length === 1 ? [] : shareConfigOf(node, group)['share.topic.priority']),
+      onIdle: () => void close()
+    })
+    const membership = { ...queue, key, member, close }
+    this.#byKey.set(key, membership)
+    return membership
+  }
+}
+
+export const queueMembers: Part<QueueMembers> = { open: (node) => new QueueMembers(node), close: (all) => all.close() }

@@ -1,0 +1,86 @@
+import { CommandError, type Delivery, unknownTopic } from '@gregor/client'
+import { type Answer, content, type HttpRequest, noContent, onAbort, rights, stops } from '@gregor/http'
+import { ErrorCode } from '@gregor/protocol'
+import { atOnce } from '../at-once.ts'
+import { refusal, RestCode } from '../errors.ts'
+import { queryOf } from '../input/fields.ts'
+import { Decoder } from '../schemas/decoder.ts'
+import { formatOf, type ReadOptions } from '../v1/read-options.ts'
+import { recordsAsJson } from '../v1/record-json.ts'
+import { recordsPerTakeMax } from './queue-member.ts'
+import { type Membership, queueMembers } from './queue-members.ts'
+import { receiptText } from './receipts.ts'
+
+const waitMsDefault = 20_000
+const waitMsMax = 60_000
+/** Takes that wait must leave connections for acknowledgements, streams and Prometheus. */
+const countTake = atOnce(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
+
+/** Answers a line of JSON for each record, or nothing. */
+export async function take(request: HttpRequest): Promise<Answer> {
+  const { caller, node, signal } = request
+  const query = queryOf(request).only(['topic', 'limit', 'wait', 'format'])
+  const recordsMax = query.integer('limit', { min: 1, max: recordsPerTakeMax }) ?? 1
+  const endMs = node.clock.monotonicMs() + Math.min(query.span('wait') ?? waitMsDefault, waitMsMax)
+  const format = formatOf(query)
+  const queue = { group: request.param('group'), topics: topicsOf(request) }
+  requireRights(request, queue)
+  const missing = queue.topics.find((topic) => node.metadata.image.topicByName(topic) === undefined)
+  if (missing !== undefined) throw unknownTopic(missing)
+  countTake(request)
+  const membership = node.part(queueMembers).of(caller, queue)
+  const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
+  if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
+  // If this fails, the locks run out. A release would let a worker that retries use up all tries at once.
+  const lines = await linesOf(request, membership, { deliveries, format })
+  if (signal.aborted) await membership.member.release(deliveries)
+  return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
+}
+
+/** The member's own requests have the address of its first worker, so each request is checked for its own. */
+export function requireRights({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
+  caller.require(rights.group.read, queue.group)
+  for (const topic of queue.topics) caller.require(rights.topic.read, topic)
+}
+
+function topicsOf({ query }: HttpRequest): string[] {
+  const topics = new Set(query.getAll('topic').flatMap((names) => names.split(',')))
+  if (topics.size === 0 || topics.has('')) throw refusal(RestCode.malformed, 'Name the topic, as in ?topic=jobs.')
+  return [...topics].sort()
+}
+
+/** Aborts when the request ends, or the broker begins to stop. */
+function untilStop({ node, signal }: HttpRequest): AbortSignal {
+  const end = new AbortController()
+  const forget = onAbort(node.stopping, () => end.abort())
+  onAbort(signal, () => {
+    forget()
+    end.abort()
+  })
+  return end.signal
+}
+
+const codes = new Map<number | undefined, RestCode>([
+  [ErrorCode.GROUP_MAX_SIZE_REACHED, RestCode.tooMany],
+  // With these two, the name is that of a consumer group.
+  [ErrorCode.INCONSISTENT_GROUP_PROTOCOL, RestCode.conflict],
+  [ErrorCode.GROUP_ID_NOT_FOUND, RestCode.conflict]
+])
+
+function explain(error: unknown): never {
+  const code = error instanceof CommandError ? codes.get(error.errorCode) : undefined
+  throw code === undefined ? error : refusal(code, (error as CommandError).message)
+}
+
+async function linesOf(
+  request: HttpRequest,
+  { key }: Membership,
+  { deliveries, format }: { readonly deliveries: readonly Delivery[]; readonly format: ReadOptions['format'] }
+): Promise<string> {
+  const records = await recordsAsJson(new Decoder(request), deliveries, format)
+  const lines = deliveries.map(({ lock, lockMs, deliveryCount, topic }, index) => {
+    const receipt = receiptText({ broker: request.node.nodeId, member: key, lock })
+    return `${JSON.stringify({ receipt, lockMs, deliveryCount, topic }).slice(0, -1)},${records[index]!.slice(1)}\n`
+  })
+  return lines.join('')
+}

@@ -1,0 +1,53 @@
+import type { Delivery } from '@gregor/client'
+import { onAbort } from '@gregor/http'
+
+export interface Wish {
+  readonly recordsMax: number
+  /** When it would rather have nothing than wait longer, by the monotonic clock. */
+  readonly endMs: number
+  /** Ends the wait without records. */
+  readonly signal: AbortSignal
+}
+
+export interface Taker extends Wish {
+  readonly resolve: (deliveries: readonly Delivery[]) => void
+  readonly reject: (error: unknown) => void
+}
+
+/** The requests that wait for records of one member, oldest first. */
+export class Takers {
+  readonly #waiting = new Set<Taker>()
+
+  get size(): number {
+    return this.#waiting.size
+  }
+
+  get all(): Taker[] {
+    return [...this.#waiting]
+  }
+
+  add(wish: Wish): Promise<readonly Delivery[]> {
+    return new Promise((resolve, reject) => {
+      const leaving =
+        <Value>(answer: (value: Value) => void) =>
+        (value: Value): void => {
+          this.#waiting.delete(taker)
+          answer(value)
+        }
+      const taker: Taker = { ...wish, resolve: leaving(resolve), reject: leaving(reject) }
+      this.#waiting.add(taker)
+      onAbort(wish.signal, () => taker.resolve([]))
+    })
+  }
+
+  /** Returns the records that nobody wants any more. */
+  handOut(deliveries: readonly Delivery[]): Delivery[] {
+    const left = [...deliveries]
+    for (const taker of this.#waiting) if (left.length > 0) taker.resolve(left.splice(0, taker.recordsMax))
+    return left
+  }
+
+  fail(error: unknown): void {
+    for (const taker of this.#waiting) taker.reject(error)
+  }
+}

@@ -1,0 +1,60 @@
+import type { Session } from '@gregor/admin'
+import type { TopicPartition } from '@gregor/client'
+import type { HttpError, HttpRequest } from '@gregor/http'
+import type { MetadataResponsePartition, MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
+import { refusal, RestCode } from './errors.ts'
+
+/** A topic that exists. Its partitions are in the order of their numbers. */
+export interface Topic extends MetadataResponseTopic {
+  readonly name: string
+}
+
+export const findTopic = async ({ cluster }: Session, name: string): Promise<Topic> =>
+  ordered(await cluster.topic(name))
+
+/** The topics that the caller may see, by name. */
+export async function allTopics({ cluster }: Session): Promise<Topic[]> {
+  const { topics } = await cluster.metadata(null)
+  return topics.map(ordered).sort((a, b) => (a.name < b.name ? -1 : 1))
+}
+
+const ordered = (topic: MetadataResponseTopic): Topic => ({
+  ...topic,
+  name: topic.name ?? '',
+  partitions: topic.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+})
+
+export const placesOf = ({ name, partitions }: Topic): TopicPartition[] =>
+  partitions.map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex }))
+
+export const noSuchPartition = ({ name, partitions }: Topic, partition: number): HttpError =>
+  refusal(
+    RestCode.noPartition,
+    `Topic ${name} has no partition ${partition}. It has ${partitions.length}, counted from 0.`
+  )
+
+export function partitionOf(topic: Topic, partition: number): MetadataResponsePartition {
+  const found = topic.partitions[partition]
+  if (found === undefined) throw noSuchPartition(topic, partition)
+  return found
+}
+
+/** Fails unless all these partitions exist. */
+export async function checkPlaces(session: Session, places: readonly TopicPartition[]): Promise<void> {
+  const topics = new Map<string, Topic>()
+  for (const { topic, partition } of places) {
+    if (!topics.has(topic)) topics.set(topic, await findTopic(session, topic))
+    partitionOf(topics.get(topic)!, partition)
+  }
+}
+
+export const topicInPath = ({ session, param }: HttpRequest): Promise<Topic> => findTopic(session, param('topic'))
+
+export async function partitionInPath(request: HttpRequest): Promise<MetadataResponsePartition> {
+  return partitionOf(await topicInPath(request), numberInPath(request, 'partition'))
+}
+
+export function numberInPath({ param }: HttpRequest, name: string): number {
+  if (/^\d{1,10}$/.test(param(name))) return Number(param(name))
+  throw refusal(RestCode.notFound, `The ${name} in the path must be a number, not "${param(name)}".`)
+}

@@ -1,0 +1,51 @@
+import { earliestPlausibleMs } from '@gregor/admin'
+import { logPlace } from '@gregor/client'
+import type { HttpRequest } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { type Fields, queryOf } from '../input/fields.ts'
+import { isEventId, type Offsets, parseEventId } from './event-id.ts'
+
+export interface ReadOptions {
+  /** A timestamp, a `logPlace`, or offsets. Partitions that the offsets leave out are read from their beginning. */
+  readonly from: number | Offsets
+  readonly partition: number | undefined
+  readonly group: string | undefined
+  readonly follow: boolean
+  readonly limit: number
+  readonly format: 'auto' | 'plain' | 'text' | 'base64'
+  readonly readCommitted: boolean
+}
+
+export function readOptionsOf(request: Pick<HttpRequest, 'query' | 'headers'>): ReadOptions {
+  const query = queryOf(request).only(['from', 'partition', 'group', 'follow', 'limit', 'format', 'isolation'])
+  const group = query.name('group')
+  const partition = query.integer('partition')
+  if (group !== undefined && partition !== undefined)
+    throw refusal(RestCode.malformed, '"group" and "partition" cannot be combined: the group assigns the partitions.')
+  const lastId = request.headers['last-event-id']
+  return {
+    // A group goes on from its commits: what was received may not have been processed.
+    from: lastId && group === undefined ? parseEventId(lastId, 'Last-Event-ID').offsets : fromOf(query),
+    partition,
+    group,
+    follow: query.flag('follow') ?? true,
+    limit: query.integer('limit', { min: 1 }) ?? Infinity,
+    format: formatOf(query),
+    readCommitted: query.choice('isolation', ['read_uncommitted', 'read_committed']) === 'read_committed'
+  }
+}
+
+export const formatOf = (query: Fields): ReadOptions['format'] =>
+  query.choice('format', ['auto', 'plain', 'text', 'base64']) ?? 'auto'
+
+function fromOf(query: Fields): ReadOptions['from'] {
+  const from = query.text('from') ?? 'earliest'
+  if (from === 'earliest' || from === 'latest') return logPlace[from]
+  if (isEventId(from)) return parseEventId(from, '"from"').offsets
+  const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
+  const time = query.time('from', expected)!
+  // An offset without its partition would be a time in 1970, and select the beginning of the log.
+  if (/^\d+$/.test(from) && time > 0 && time < earliestPlausibleMs)
+    throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
+  return time
+}

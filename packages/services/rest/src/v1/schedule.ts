@@ -1,0 +1,40 @@
+import { whyDelayIsTooLong } from '@gregor/admin/queues'
+import { type HttpRequest, rights } from '@gregor/http'
+import { readTimeHeader } from '@gregor/protocol'
+import { refusal, RestCode } from '../errors.ts'
+import type { Fields } from '../input/fields.ts'
+
+/** Each header that share groups obey, and the parameter that gives it as a time from now. */
+const fromNow = { 'deliver-at': 'delay', 'expires-at': 'expires-in' } as const
+/** Leaders read times of up to 15 digits. */
+const timeMsMax = 10 ** 15 - 1
+
+const headerValueOf = (ms: number): Buffer => Buffer.from(String(Math.min(Math.round(ms), timeMsMax)))
+
+export const scheduleParameters = Object.entries(fromNow).flat()
+
+/** The headers that say when a share group may deliver a record. */
+export function scheduleHeaders(query: Fields, nowMs: number): { key: string; value: Buffer }[] {
+  const times = { 'deliver-at': timeOf(query, 'deliver-at', nowMs), 'expires-at': timeOf(query, 'expires-at', nowMs) }
+  if ((times['expires-at'] ?? Infinity) <= (times['deliver-at'] ?? -Infinity))
+    throw refusal(RestCode.malformed, 'The record would expire before it can be delivered.')
+  return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
+}
+
+/** Refuses a job that retention would delete before it is due, if the caller may know the retention. */
+export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
+  const nowMs = node.clock.wallMs()
+  const dueMs = timeOf(query, 'deliver-at', nowMs)
+  if (dueMs === undefined || !caller.may(rights.topic.describeConfigs, param('topic'))) return
+  const problem = await whyDelayIsTooLong(session, param('topic'), dueMs - nowMs)
+  if (problem !== undefined) throw refusal(RestCode.invalid, `Nothing was written: ${problem}.`)
+}
+
+function timeOf(query: Fields, header: keyof typeof fromNow, nowMs: number): number | undefined {
+  const [atMs, inMs] = [query.time(header), query.span(fromNow[header])]
+  if (atMs !== undefined && inMs !== undefined)
+    throw refusal(RestCode.malformed, `"${header}" and "${fromNow[header]}" cannot be combined.`)
+  if (atMs !== undefined && Number.isNaN(readTimeHeader(headerValueOf(atMs))))
+    throw query.wrong(header, 'a time in ISO 8601, or in milliseconds since 1970 rather than seconds')
+  return inMs === undefined ? atMs : nowMs + inMs
+}

@@ -1,0 +1,188 @@
+import { type FetchPosition, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { type HttpRequest, type OpenSession, rights, type SendEvents, type ServerEvent } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { positionsAt, without } from '../reading/offsets.ts'
+import { RecordReader } from '../reading/record-reader.ts'
+import { Subscription } from '../reading/subscription.ts'
+import { Decoder } from '../schemas/decoder.ts'
+import { findTopic, partitionOf, placesOf, type Topic, topicInPath } from '../topics.ts'
+import { eventIdText, type Offsets } from './event-id.ts'
+import type { ReadOptions } from './read-options.ts'
+import { recordsAsJson } from './record-json.ts'
+
+/** How often a stream looks for new partitions, and whether its topic is still there. */
+const topicAgeMsMax = 1000
+/** Each id names all partitions, so a turn takes fewer records of a wide topic. */
+const idOffsetsPerTurn = 20_000
+
+export interface StreamPlan extends ReadOptions {
+  readonly topic: Topic
+  readonly start: readonly FetchPosition[]
+  /** Undefined for a stream that follows the topic. */
+  readonly ends: Offsets | undefined
+}
+
+/** Does what can fail before the answer begins, while it can still have the status of the error. */
+export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
+  const { caller, session } = request
+  const { from, partition, group } = options
+  caller.require(rights.topic.read, request.param('topic'))
+  if (group !== undefined) caller.require(rights.group.read, group)
+  const topic = await topicInPath(request)
+  const given: Offsets = typeof from === 'number' ? new Map() : from
+  for (const named of [partition ?? 0, ...given.keys()]) partitionOf(topic, named)
+  const places = placesOf(topic).filter((place) => partition === undefined || place.partition === partition)
+  const known = places.flatMap((place) =>
+    given.has(place.partition) ? { ...place, offset: given.get(place.partition)! } : []
+  )
+  const found = await positionsAt(
+    session,
+    without(places, known),
+    typeof from === 'number' ? from : logPlace.earliest,
+    options
+  )
+  const ends = options.follow ? undefined : offsetsOf(await positionsAt(session, places, logPlace.latest, options))
+  return { ...options, topic, start: [...known, ...found], ends }
+}
+
+const offsetsOf = (positions: readonly FetchPosition[]): Map<number, number> =>
+  new Map(positions.toSorted((a, b) => a.partition - b.partition).map(({ partition, offset }) => [partition, offset]))
+
+/** The records of a topic as events. Nothing is fetched while the client has not taken the events before. */
+export class TopicStream {
+  readonly #request: HttpRequest
+  readonly #plan: StreamPlan
+  /** It outlives the request, so that a member can leave its group after the client has gone. */
+  readonly #session: OpenSession
+  readonly #reader: RecordReader
+  readonly #subscription: Subscription | undefined
+  readonly #decoder: Decoder
+  readonly #gaps: ServerEvent[] = []
+  #recordsLeft: number
+  #topicAtMs: number
+  #onAssignment = (): void => {}
+
+  constructor(request: HttpRequest, plan: StreamPlan) {
+    const { caller, node } = request
+    const { group, topic, readCommitted } = plan
+    this.#request = request
+    this.#plan = plan
+    this.#decoder = new Decoder(request)
+    this.#recordsLeft = plan.limit
+    this.#topicAtMs = node.clock.monotonicMs()
+    this.#session = caller.openSession()
+    this.#reader = new RecordReader(
+      { caller, node, session: this.#session },
+      {
+        readCommitted,
+        outOfRange: (position, log) => this.#skipGap(position, log),
+        endOf: (place) => this.#endOf(place)
+      }
+    )
+    if (group === undefined) this.#reader.seek(plan.start)
+    else
+      this.#subscription = new Subscription(this.#session, this.#reader, {
+        group,
+        subscription: { subscribedTopicNames: [topic.name] },
+        begin: (places) => Promise.resolve(this.#startOf(places)),
+        onAssignment: () => this.#onAssignment()
+      })
+  }
+
+  async run(send: SendEvents): Promise<void> {
+    try {
+      // A client that loses the connection before its first record must not begin at a later end.
+      if (this.#subscription === undefined)
+        await send({ event: 'start', id: this.#id(offsetsOf(this.#plan.start)), data: '{}' })
+      else await this.#subscription.join()
+      while (!this.#request.signal.aborted) {
+        await this.#followTopic()
+        await this.#subscription?.follow()
+        if (this.#isComplete())
+          return await send({ event: 'end', id: this.#id(offsetsOf(this.#reader.positions)), data: '{}' })
+        await this.#followGroupUntil(send(await this.#nextEvents()))
+      }
+    } finally {
+      this.#reader.close()
+      await this.#subscription?.leave()
+      this.#session.close()
+    }
+  }
+
+  /** A client that does not read must not keep partitions from the members that they are given to. */
+  async #followGroupUntil(sent: Promise<void>): Promise<void> {
+    for (let isSent = false; !isSent;) {
+      const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))
+      await this.#subscription?.follow()
+      isSent = await Promise.race([sent.then(() => true), assigned])
+    }
+  }
+
+  async #nextEvents(): Promise<ServerEvent[]> {
+    const perTurn = Math.ceil(idOffsetsPerTurn / this.#plan.start.length)
+    const wait = { waitMs: topicAgeMsMax, signal: this.#request.signal }
+    const records = await this.#reader.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
+    this.#recordsLeft -= records.length
+    const gaps = this.#gaps.splice(0)
+    // An id must not pass the records that follow its event.
+    const offsets = offsetsOf(this.#reader.positions)
+    for (const { partition, offset } of records.toReversed()) offsets.set(partition, offset)
+    const lines = await recordsAsJson(this.#decoder, records, this.#plan.format)
+    return [
+      ...gaps,
+      ...records.map(({ partition, offset }, index) => ({
+        event: 'record',
+        id: this.#id(offsets.set(partition, offset + 1)),
+        data: lines[index]!
+      }))
+    ]
+  }
+
+  #id(offsets: Offsets): string {
+    return eventIdText({ offsets, member: this.#subscription?.member })
+  }
+
+  /** A member without partitions waits for some. */
+  #isComplete(): boolean {
+    const { positions } = this.#reader
+    return this.#recordsLeft === 0 || (positions.length > 0 && positions.every((at) => at.offset >= this.#endOf(at)))
+  }
+
+  #endOf({ partition }: TopicPartition): number {
+    const { ends } = this.#plan
+    return ends === undefined ? Infinity : (ends.get(partition) ?? 0)
+  }
+
+  /** Partitions that are younger than the stream are read from their beginning. */
+  #startOf(places: readonly TopicPartition[]): FetchPosition[] {
+    const offsets = offsetsOf(this.#plan.start)
+    return places.map((place) => ({ ...place, offset: offsets.get(place.partition) ?? 0 }))
+  }
+
+  async #followTopic(): Promise<void> {
+    const { topic, partition, group } = this.#plan
+    const nowMs = this.#session.clock.monotonicMs()
+    if (nowMs - this.#topicAtMs < topicAgeMsMax) return
+    this.#topicAtMs = nowMs
+    const current = await findTopic(this.#session, topic.name)
+    if (current.topicId !== topic.topicId)
+      throw refusal(
+        RestCode.conflict,
+        `Topic ${topic.name} was deleted and created again. Read it anew, without the old ids.`
+      )
+    if (partition === undefined && group === undefined)
+      this.#reader.seek(this.#startOf(without(placesOf(current), this.#reader.positions)))
+  }
+
+  #skipGap(position: FetchPosition, { start, end }: { readonly start: number; readonly end: number }): number {
+    const { partition, offset } = position
+    if (offset > end)
+      throw refusal(
+        RestCode.malformed,
+        `${partitionText(position)} ends at offset ${end}, before ${offset}. from=latest waits for new records.`
+      )
+    const message = `Offsets ${offset} to ${start - 1} were deleted before they were read.`
+    this.#gaps.push({ event: 'gap', data: JSON.stringify({ partition, from: offset, to: start, message }) })
+    return start
+  }
+}

@@ -1,0 +1,151 @@
+import { nextTurn } from '@gregor/base'
+import { linesOf } from '@gregor/admin'
+import { count } from '@gregor/admin/format/table'
+import { holdBack, LongLineError } from '@gregor/client'
+import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
+import { isJsonObject, printJson } from '@gregor/schemas'
+import { atOnce } from '../at-once.ts'
+import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { Fields, parsed } from '../input/fields.ts'
+import type { OutgoingRecord, TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
+import type { LineEncoder, LineRecord } from './line-encoder.ts'
+
+/** A small file is checked completely before its first record is written. */
+const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
+const linesPerTurn = 1000
+/** A shorter body holds about as much memory as its connection. */
+const uploadBytesMin = 64 << 10
+const countUpload = atOnce(32, 'long uploads of lines')
+
+interface LineWriting {
+  readonly writer: TopicWriter
+  readonly encoder: LineEncoder
+  /** For each record that does not have its own. */
+  readonly common: Omit<OutgoingRecord, 'value'>
+  /** Whether a line is a value, or a record in the form in which it is read. */
+  readonly lines: 'values' | 'records'
+}
+
+interface Block {
+  readonly records: readonly LineRecord[]
+  readonly bytes: number
+}
+
+/** Writes a body of any length as it arrives. After an error, the answer says exactly which lines are still to be written. */
+export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<Answer> {
+  if (Number(request.headers['content-length'] ?? Infinity) >= uploadBytesMin) countUpload(request)
+  const tally = new Tally()
+  const refused: { readonly line: number; readonly error: HttpError }[] = []
+  let nextLine = 1
+  try {
+    const blocks = holdBack(blocksOf(request, writing), ({ bytes }) => bytes, {
+      ...holdLimits,
+      pause: request.session.pause
+    })
+    for await (const { records } of blocks) {
+      for (const [index, result] of (await writing.writer.write(records)).entries())
+        if ('error' in result) refused.push({ line: records[index]!.line, ...result })
+        else tally.add(result)
+      nextLine = records.at(-1)!.line + 1
+      if (refused[0] !== undefined) throw inLine(refused[0].line, refused[0].error)
+    }
+    return json(tally.summary)
+  } catch (cause) {
+    const error = restErrorOf(cause)
+    const { summary } = tally
+    const message = `${error.message} (${count(summary.records, 'record')} written)`
+    return json(
+      { ...errorBody(error), message, ...summary, failedLines: refused.map(({ line }) => line), nextLine },
+      error
+    )
+  }
+}
+
+const inLine = (line: number, error: HttpError): HttpError =>
+  new HttpError(error.status, `Line ${line}: ${error.message}`, error)
+
+async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGenerator<Block> {
+  // The key and headers of the address are written with each record.
+  const commonBytes = request.url.length
+  const blockLines = Math.min(linesPerTurn, Math.ceil(holdLimits.bytesMax / commonBytes))
+  let line = 0
+  for await (const lines of linesIn(request, writing.writer.recordBytesMax)) {
+    for (let at = 0; at < lines.length; at += blockLines) {
+      const some = lines.slice(at, at + blockLines)
+      const records = some.flatMap((text) => recordOf(text, ++line, writing) ?? [])
+      const bytes = some.reduce((sum, { length }) => sum + length + commonBytes, 0)
+      if (records.length > 0) yield { records: await writing.encoder.encode(records), bytes }
+      await nextTurn(request.node)
+    }
+  }
+}
+
+async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<readonly Buffer[]> {
+  try {
+    yield* linesOf(request.chunks(), bytesMax)
+  } catch (error) {
+    if (error instanceof LongLineError)
+      throw refusal(RestCode.tooLarge, `In the body, ${error.message}. Raise max.message.bytes of the topic.`)
+    throw error instanceof HttpError ? error : refusal(RestCode.malformed, restErrorOf(error).message)
+  }
+}
+
+/** Undefined for an empty line. */
+function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWriting): LineRecord | undefined {
+  if (text.every((byte) => byte === 0x20)) return undefined
+  const document = parsed(text, `Line ${line}`)
+  if (lines === 'values')
+    return { ...common, value: text, line, pending: encoder.encodesAllValues ? { value: { json: document } } : {} }
+  const fields = new Fields(document, RestCode.malformed, `line ${line}`)
+  fields.only([
+    'key',
+    'value',
+    'headers',
+    'partition',
+    'timestamp',
+    'topic',
+    'offset',
+    'id',
+    'keySchema',
+    'valueSchema'
+  ])
+  const pending = { key: encoder.pendingIn(fields, 'key'), value: encoder.pendingIn(fields, 'value') }
+  const headers = (fields.objects('headers') ?? []).map((header) => ({
+    key: header.text('key') ?? header.missing('key'),
+    value: bytesIn(header, 'value')
+  }))
+  return {
+    key: pending.key ? null : (bytesIn(fields, 'key') ?? common.key),
+    value: pending.value ? null : bytesIn(fields, 'value'),
+    headers: [...(common.headers ?? []), ...headers],
+    partition: fields.integer('partition') ?? common.partition,
+    timestamp: fields.long('timestamp') ?? common.timestamp,
+    line,
+    pending
+  }
+}
+
+/** A string is its text, `{"base64": …}` its bytes, and anything else its JSON. */
+function bytesIn(fields: Fields, name: string): Buffer | null {
+  const value = fields.json(name)
+  if (value === undefined) return null
+  const bytes = isJsonObject(value) && value.size === 1 ? fields.object(name)?.base64('base64') : undefined
+  return bytes ?? Buffer.from(typeof value === 'string' ? fields.text(name)! : printJson(value))
+}
+
+class Tally {
+  readonly #partitions = new Map<
+    number,
+    { partition: number; records: number; firstOffset: number; lastOffset: number }
+  >()
+
+  add({ partition, offset }: WrittenRecord): void {
+    const { records = 0, firstOffset = offset } = this.#partitions.get(partition) ?? {}
+    this.#partitions.set(partition, { partition, records: records + 1, firstOffset, lastOffset: offset })
+  }
+
+  get summary(): { readonly records: number; readonly partitions: readonly object[] } {
+    const partitions = [...this.#partitions.values()].sort((a, b) => a.partition - b.partition)
+    return { records: partitions.reduce((sum, { records }) => sum + records, 0), partitions }
+  }
+}

@@ -1,0 +1,134 @@
+import { compilePattern } from '@gregor/base'
+import type { FetchPosition, TopicPartition } from '@gregor/client'
+import { type Answer, content, type HttpRequest, rights } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { preferred } from '../input/accept.ts'
+import { bodyOf, type Fields } from '../input/fields.ts'
+import { allTopics, checkPlaces } from '../topics.ts'
+import type { ConsumerInstance } from './consumer-instance.ts'
+import { createInstance } from './instance-homes.ts'
+import { formats, plainTypes, typeOf } from './media-types.ts'
+import { timeoutMsDefault } from './poll.ts'
+
+export interface Call {
+  readonly request: HttpRequest
+  readonly body: Fields
+  readonly instance: ConsumerInstance
+}
+
+const nameLengthMax = 249
+/** An instance keeps them in memory. */
+const subscribedTopicsMax = 500
+/** The last two are the words of Kafka's old consumer, which clients still send. */
+const resets = {
+  earliest: 'earliest',
+  latest: 'latest',
+  none: 'none',
+  smallest: 'earliest',
+  largest: 'latest'
+} as const
+
+export async function create(request: HttpRequest): Promise<object> {
+  const body = await bodyOf(request, RestCode.invalidConsumerConfig)
+  const name = body.name('name') ?? body.name('id')
+  if (name === '' || (name ?? '').length > nameLengthMax)
+    throw body.wrong('name', `of 1 to ${nameLengthMax} characters`)
+  return createInstance(request, name, {
+    group: request.param('group'),
+    format: body.choice('format', formats) ?? 'binary',
+    offsetReset: resets[body.choice('auto.offset.reset', Object.keys(resets) as (keyof typeof resets)[]) ?? 'latest'],
+    autoCommit: body.flag('auto.commit.enable') ?? body.flag('enable.auto.commit') ?? true,
+    readCommitted: body.choice('isolation.level', ['read_uncommitted', 'read_committed']) === 'read_committed',
+    timeoutMs: body.integer('consumer.request.timeout.ms') ?? timeoutMsDefault,
+    bytesMin: body.integer('fetch.min.bytes', { min: -1 }) ?? 0
+  })
+}
+
+export async function subscribe({ request, body, instance }: Call): Promise<void> {
+  const topics = body.list('topics', (item, at) => item.name(at))
+  const pattern = body.name('topic_pattern')
+  if (pattern !== undefined) {
+    if (topics !== undefined)
+      throw refusal(RestCode.wrongState, 'Subscribe to "topics" or to a "topic_pattern", not to both.')
+    const fault = compilePattern(pattern)
+    if (typeof fault === 'string') throw body.wrong('topic_pattern', `a regular expression (${fault})`)
+    return instance.subscribe({ subscribedTopicRegex: pattern })
+  }
+  const names = [...new Set(topics ?? body.missing('topics'))]
+  if (names.length > subscribedTopicsMax || names.some(({ length }) => length > nameLengthMax))
+    throw body.wrong('topics', `at most ${subscribedTopicsMax} names of topics. "topic_pattern" can match more`)
+  for (const name of names) request.caller.require(rights.topic.read, name)
+  return names.length === 0 ? instance.unsubscribe() : instance.subscribe({ subscribedTopicNames: names })
+}
+
+export async function subscription({ request, instance: { topics } }: Call): Promise<object> {
+  if (topics === undefined || 'subscribedTopicNames' in topics) return { topics: topics?.subscribedTopicNames ?? [] }
+  const matches = compilePattern(topics.subscribedTopicRegex)
+  const names = (await allTopics(request.session)).map(({ name }) => name)
+  return { topics: typeof matches === 'string' ? [] : names.filter(matches) }
+}
+
+export async function assign({ request, body, instance }: Call): Promise<void> {
+  const places = placesIn(body)
+  await checkReadable(request, places)
+  await instance.assign(places)
+}
+
+export async function read(request: HttpRequest, instance: ConsumerInstance): Promise<Answer> {
+  const { format } = instance.settings
+  const type = preferred(request.headers['accept'], [typeOf(format), ...plainTypes])
+  if (type === undefined)
+    throw refusal(
+      RestCode.otherFormat,
+      `The instance has the format ${format}, so Accept must allow ${typeOf(format)}.`
+    )
+  return content(type, await instance.exclusively(() => instance.read(request)))
+}
+
+/** The client names the last record that it has processed. Kafka stores the offset after it. */
+export async function commit({ request, body, instance }: Call): Promise<void> {
+  // A misspelt list must not commit everything.
+  const given = body.only(['offsets']).objects('offsets')
+  const offsets = given?.map((item) => {
+    const position = positionOf(item)
+    return { ...position, offset: position.offset + 1, metadata: item.name('metadata') ?? '' }
+  })
+  await checkReadable(request, offsets ?? [])
+  await instance.commit(offsets)
+}
+
+export async function committed({ body, instance }: Call): Promise<object> {
+  return { offsets: await instance.offsets.of(body.objects('partitions')?.map(placeOf) ?? instance.partitions) }
+}
+
+export async function seek({ body, instance }: Call): Promise<void> {
+  const times = body
+    .objects('timestamps')
+    ?.map((item) => ({ place: placeOf(item), time: item.time('timestamp') ?? item.missing('timestamp') }))
+  instance.seek(body.objects('offsets')?.map(positionOf) ?? (times === undefined ? body.missing('offsets') : []))
+  for (const { place, time } of times ?? []) await instance.seekTo([place], time)
+}
+
+/** An empty list means all partitions of the instance, as in Kafka's own consumer. */
+export function seekTo({ body, instance }: Call, logPlace: number): Promise<void> {
+  const places = placesIn(body)
+  return instance.seekTo(places.length === 0 ? instance.partitions : places, logPlace)
+}
+
+function checkReadable({ caller, session }: HttpRequest, places: readonly TopicPartition[]): Promise<void> {
+  for (const { topic } of places) caller.require(rights.topic.read, topic)
+  return checkPlaces(session, places)
+}
+
+const placesIn = (body: Fields): TopicPartition[] =>
+  body.objects('partitions')?.map(placeOf) ?? body.missing('partitions')
+
+const placeOf = (item: Fields): TopicPartition => ({
+  topic: item.name('topic') ?? item.missing('topic'),
+  partition: item.integer('partition') ?? item.missing('partition')
+})
+
+const positionOf = (item: Fields): FetchPosition => ({
+  ...placeOf(item),
+  offset: item.long('offset') ?? item.missing('offset')
+})

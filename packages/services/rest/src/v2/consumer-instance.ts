@@ -1,0 +1,226 @@
+import { isDeepStrictEqual } from 'node:util'
+import { Gate } from '@gregor/base'
+import type { CommittedOffset } from '@gregor/admin/groups'
+import { type FetchPosition, logPlace, type MemberOptions, partitionText, type TopicPartition } from '@gregor/client'
+import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { GroupOffsets, notMember, positionsAt, without } from '../reading/offsets.ts'
+import { RecordReader } from '../reading/record-reader.ts'
+import { Subscription } from '../reading/subscription.ts'
+import { retrying } from '../waiting.ts'
+import type { Format } from './media-types.ts'
+import { poll } from './poll.ts'
+
+export interface ConsumerSettings {
+  readonly group: string
+  readonly format: Format
+  readonly offsetReset: 'earliest' | 'latest' | 'none'
+  readonly autoCommit: boolean
+  readonly readCommitted: boolean
+  readonly timeoutMs: number
+  readonly bytesMin: number
+}
+
+export type Topics = MemberOptions['subscription']
+
+/**
+ * A consumer that lives between requests. Its methods are called through `exclusively`. As in Kafka's own consumer, asking for
+ * more records confirms those before: only then are they committed by `autoCommit`, and their partitions given to others.
+ */
+export class ConsumerInstance {
+  readonly settings: ConsumerSettings
+  readonly offsets: GroupOffsets
+  readonly #context: Pick<HttpRequest, 'caller' | 'node'>
+  readonly #session: OpenSession
+  readonly #reader: RecordReader
+  readonly #gate = new Gate(1)
+  /** What this instance has committed last in its partitions. */
+  readonly #committed = new Map<string, number>()
+  #subscription: Subscription | undefined
+  /** The client may be at work on records that it has not committed. */
+  #isProcessing = false
+  #isClosed = false
+  #endRead = (): void => {}
+
+  constructor({ caller, node }: Pick<HttpRequest, 'caller' | 'node'>, name: string, settings: ConsumerSettings) {
+    this.settings = settings
+    this.#context = { caller, node }
+    this.#session = caller.openSession({ clientId: name })
+    this.offsets = new GroupOffsets(this.#session, settings.group)
+    this.#reader = new RecordReader(
+      { caller, node, session: this.#session },
+      {
+        readCommitted: settings.readCommitted,
+        outOfRange: (position, { start, end }) => (this.#resetOf(position) === 'earliest' ? start : end)
+      }
+    )
+  }
+
+  get topics(): Topics | undefined {
+    return this.#subscription?.topics
+  }
+
+  get partitions(): TopicPartition[] {
+    const places = this.#reader.positions.map(({ topic, partition }) => ({ topic, partition }))
+    return places.sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+  }
+
+  exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.#gate.run(() => {
+      if (this.#isClosed) throw refusal(RestCode.noInstance, 'The consumer instance was deleted.')
+      return work()
+    })
+  }
+
+  async subscribe(topics: Topics): Promise<void> {
+    if (this.#subscription === undefined && this.partitions.length > 0) throw otherwise('has assigned partitions')
+    if (isDeepStrictEqual(topics, this.topics)) return
+    await this.unsubscribe()
+    const subscription = new Subscription(this.#session, this.#reader, {
+      group: this.settings.group,
+      subscription: topics,
+      begin: this.#begin,
+      onRevoke: (positions) => this.#release(positions),
+      onAssignment: () => this.#followWhileIdle()
+    })
+    await subscription.join()
+    this.#subscription = subscription
+    // `latest` means now, not the time of the first read.
+    await subscription.follow()
+  }
+
+  async unsubscribe(): Promise<void> {
+    try {
+      await this.#release(this.#reader.positions)
+    } finally {
+      this.#reader.close()
+      await this.#subscription?.leave()
+      this.#subscription = undefined
+      this.#isProcessing = false
+    }
+  }
+
+  async assign(places: readonly TopicPartition[]): Promise<void> {
+    if (this.#subscription !== undefined) throw otherwise('has a subscription')
+    const added = await this.offsets.orElse(without(places, this.partitions), this.#begin)
+    const removed = without(this.#reader.positions, places)
+    await this.#release(removed)
+    this.#reader.remove(removed)
+    this.#reader.seek(added)
+  }
+
+  seek(positions: readonly FetchPosition[]): void {
+    this.#checkAssigned(positions)
+    this.#reader.seek(positions)
+  }
+
+  async seekTo(places: readonly TopicPartition[], timestamp: number): Promise<void> {
+    this.#checkAssigned(places)
+    this.#reader.seek(await positionsAt(this.#session, places, timestamp, this.settings))
+  }
+
+  async read(request: HttpRequest): Promise<string> {
+    if (this.#subscription === undefined && this.partitions.length === 0)
+      throw refusal(
+        RestCode.wrongState,
+        'The instance has nothing to read. POST to its subscription or assignments first.'
+      )
+    // What was fetched ahead must not outlast the right to it.
+    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic))) this.#reader.forget()
+    const signal = this.#signalOfRead(request)
+    await this.#subscription?.follow()
+    await this.#autoCommit(this.#reader.positions)
+    const records = await poll(request, this.#reader, {
+      ...this.settings,
+      signal,
+      prepare: () => this.#subscription?.follow()
+    })
+    this.#isProcessing = records !== '[]'
+    return records
+  }
+
+  /** By default, all that was read. */
+  async commit(offsets: readonly CommittedOffset[] = this.#reader.positions): Promise<void> {
+    await this.#commit(offsets)
+    if (this.#uncommitted(this.#reader.positions).length > 0) return
+    this.#isProcessing = false
+    this.#followWhileIdle()
+  }
+
+  /** `confirmed`: the client has asked for it. One that has vanished may not have processed its last records. */
+  async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
+    this.#isClosed = true
+    this.#endRead()
+    await this.#gate.run(async () => {
+      if (!confirmed) this.#reader.close()
+      await this.unsubscribe().finally(this.#session.close)
+    })
+  }
+
+  /** A read ends when its client goes away, or the instance is deleted. */
+  #signalOfRead({ signal }: HttpRequest): AbortSignal {
+    const reading = new AbortController()
+    this.#endRead = () => reading.abort()
+    onAbort(signal, this.#endRead)
+    return reading.signal
+  }
+
+  async #commit(offsets: readonly CommittedOffset[]): Promise<void> {
+    if (offsets.length === 0) return
+    if (this.#subscription === undefined) await retrying(this.#session, () => this.offsets.tryCommit(offsets))
+    else if (!(await this.#subscription.commit(offsets))) throw notMember(this.settings.group)
+    for (const at of offsets) if (this.#reader.has(at)) this.#committed.set(partitionText(at), at.offset)
+  }
+
+  #uncommitted(positions: readonly FetchPosition[]): FetchPosition[] {
+    return positions.filter((position) => this.#committed.get(partitionText(position)) !== position.offset)
+  }
+
+  /** A failure stops nothing: the next commit makes up for it, or records are read again. */
+  async #autoCommit(positions: readonly FetchPosition[]): Promise<void> {
+    if (this.settings.autoCommit) await this.#commit(this.#uncommitted(positions)).catch(this.#logFailure)
+  }
+
+  async #release(positions: readonly FetchPosition[]): Promise<void> {
+    await this.#autoCommit(positions)
+    for (const position of positions) this.#committed.delete(partitionText(position))
+  }
+
+  /** New members need not wait for a read of this one. If it fails, that read tries again. */
+  #followWhileIdle(): void {
+    this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.follow())).catch(
+      this.#logFailure
+    )
+  }
+
+  readonly #logFailure = (error: unknown): void => {
+    this.#context.node.logger.debug(
+      { err: error, group: this.settings.group },
+      'An HTTP consumer could not reach its group'
+    )
+  }
+
+  readonly #begin = async (places: readonly TopicPartition[]): Promise<FetchPosition[]> =>
+    places[0] === undefined ? [] : positionsAt(this.#session, places, logPlace[this.#resetOf(places[0])], this.settings)
+
+  #resetOf(place: TopicPartition): keyof typeof logPlace {
+    const { offsetReset, group } = this.settings
+    if (offsetReset !== 'none') return offsetReset
+    throw refusal(
+      RestCode.wrongState,
+      `Group ${group} has no valid offset in ${partitionText(place)}, and auto.offset.reset is none. Commit one first.`
+    )
+  }
+
+  #checkAssigned(places: readonly TopicPartition[]): void {
+    const foreign = places.find((place) => !this.#reader.has(place))
+    if (foreign !== undefined)
+      throw refusal(
+        RestCode.wrongState,
+        `${partitionText(foreign)} is not assigned to this instance. GET its assignments to see what is.`
+      )
+  }
+}
+
+const otherwise = (state: string): Error =>
+  refusal(RestCode.subscribedOtherwise, `The instance ${state}. DELETE its subscription first, which ends both kinds.`)

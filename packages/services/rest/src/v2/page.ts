@@ -1,0 +1,86 @@
+import { err, ok } from '@gregor/base'
+import { type FetchPosition, partitionText } from '@gregor/client'
+import type { HttpRequest } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { asBase64, asJsonLine, textBytesMax } from '../reading/json-text.ts'
+import { bytesOf, type ReadRecord, type RecordReader } from '../reading/record-reader.ts'
+import { type Decoded, Decoder } from '../schemas/decoder.ts'
+import type { Format } from './media-types.ts'
+
+/** An answer ends with the slice of records that reaches it. */
+const answerBytesMax = 2 << 20
+
+/** The records of one answer. The first is taken whatever its size. */
+export class Page {
+  bytes = 0
+  isFull = false
+  readonly #decoder: Decoder
+  readonly #format: Format
+  readonly #bytesMax: number
+  readonly #items: string[] = []
+  readonly #firsts = new Map<string, FetchPosition>()
+  #textBytes = 0
+
+  constructor(request: HttpRequest, format: Format, bytesMax: number) {
+    this.#decoder = new Decoder(request)
+    this.#format = format
+    this.#bytesMax = bytesMax
+  }
+
+  get isEmpty(): boolean {
+    return this.#items.length === 0
+  }
+
+  get text(): string {
+    return `[${this.#items.join(',')}]`
+  }
+
+  /** The first record of each partition. */
+  get firsts(): FetchPosition[] {
+    return [...this.#firsts.values()]
+  }
+
+  /** Gives back to the reader what does not fit, or cannot be shown. */
+  async fill(records: readonly ReadRecord[], reader: RecordReader): Promise<void> {
+    let taken = 0
+    try {
+      const keys = await this.#shown(records, 'key')
+      const values = await this.#shown(records, 'value')
+      for (const record of records) {
+        this.isFull = !this.isEmpty && this.bytes + bytesOf(record) > this.#bytesMax
+        if (this.isFull) return
+        this.#add(record, keys[taken]!, values[taken]!)
+        taken++
+      }
+      this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= answerBytesMax
+    } finally {
+      reader.unread(records.slice(taken))
+    }
+  }
+
+  #add(record: ReadRecord, key: Decoded, value: Decoded): void {
+    const { topic, partition, offset, timestamp } = record
+    const place = partitionText(record)
+    if (!value.ok)
+      throw refusal(
+        RestCode.misfit,
+        `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or go on at offset ${offset + 1}.`
+      )
+    // Most topics have plain keys, whatever their values are. Clients of Karapace expect them in base64.
+    const keyText = key.ok ? key.value : asBase64(record.key!)
+    const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
+    this.#items.push(item)
+    this.#textBytes += item.length
+    this.bytes += bytesOf(record)
+    if (!this.#firsts.has(place)) this.#firsts.set(place, { topic, partition, offset })
+  }
+
+  async #shown(records: readonly ReadRecord[], field: 'key' | 'value'): Promise<Decoded[]> {
+    if (this.#format !== 'binary' && this.#format !== 'json') return this.#decoder.decode(records, field, 'wrapped')
+    const show = this.#format === 'binary' ? asBase64 : asJsonLine
+    return records.map(({ [field]: bytes }) => {
+      const text = bytes === null ? 'null' : show(bytes)
+      return text === undefined ? err(bytes!.length > textBytesMax ? 'it is too large' : 'it is not JSON') : ok(text)
+    })
+  }
+}

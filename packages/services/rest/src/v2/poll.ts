@@ -1,0 +1,85 @@
+import { partitionText } from '@gregor/client'
+import type { HttpRequest } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { queryOf } from '../input/fields.ts'
+import type { RecordReader } from '../reading/record-reader.ts'
+import { patienceMs } from '../waiting.ts'
+import type { Format } from './media-types.ts'
+import { Page } from './page.ts'
+
+export const timeoutMsDefault = 1000
+export const timeoutMsMax = 60_000
+/** After the first records, an answer waits this long for more, such as those of other leaders. */
+const lingerMs = 100
+
+export interface PollOptions {
+  readonly format: Format
+  /** Where the request names none. */
+  readonly timeoutMs: number
+  /** With fewer bytes of keys and values the answer waits for the timeout. */
+  readonly bytesMin: number
+  readonly signal: AbortSignal
+  /** Called while the answer has no record yet: until then the partitions may change. */
+  readonly prepare?: () => Promise<void> | undefined
+}
+
+/** The next records as a JSON array. The reader ends up right behind the last of them, whatever happens. */
+export async function poll(request: HttpRequest, reader: RecordReader, options: PollOptions): Promise<string> {
+  const { clock } = request.node
+  const { signal } = options
+  const { timeoutMs, bytesMax } = limitsOf(request, options)
+  const page = new Page(request, options.format, bytesMax)
+  const deadline = clock.monotonicMs() + timeoutMs
+  let endMs = deadline
+  try {
+    do {
+      if (page.isEmpty) await options.prepare?.()
+      const waitMs = Math.max(page.isEmpty ? lingerMs : 0, endMs - clock.monotonicMs())
+      const records = await reader.next({ waitMs, signal }, { bytes: bytesMax - page.bytes })
+      await page.fill(records, reader)
+      if (records.length > 0 && page.bytes >= options.bytesMin)
+        endMs = Math.min(deadline, clock.monotonicMs() + lingerMs)
+    } while (!page.isFull && !signal.aborted && clock.monotonicMs() < endMs)
+  } catch (error) {
+    // The records before a failure are delivered. If it lasts, the next read tells it.
+    if (page.isEmpty) throw error
+  }
+  if (!signal.aborted) return page.text
+  reader.unread(page.firsts)
+  return '[]'
+}
+
+/** Polls the only partition of a reader. No records mean that it is at its end, so before `endOf` this waits beyond the timeout. */
+export async function pollPartition(
+  request: HttpRequest,
+  reader: RecordReader,
+  options: PollOptions & { readonly endOf: () => Promise<number> }
+): Promise<string> {
+  const { clock } = request.node
+  // Longer than the reader retries storage errors, whose message says more.
+  const deadline = clock.monotonicMs() + 2 * patienceMs
+  let end: number | undefined
+  for (;;) {
+    const text = await poll(request, reader, options)
+    if (text !== '[]' || options.signal.aborted) return text
+    const position = reader.positions[0]!
+    if (position.offset >= (end ??= await options.endOf())) return text
+    if (clock.monotonicMs() < deadline) continue
+    const name = partitionText(position)
+    throw refusal(
+      RestCode.unavailable,
+      `The records at offset ${position.offset} of ${name} did not arrive in time. Try again, or run \`gregor why ${name}\`.`
+    )
+  }
+}
+
+function limitsOf(request: HttpRequest, options: PollOptions): { timeoutMs: number; bytesMax: number } {
+  const query = queryOf(request)
+  const [timeout = -1, bytes = -1] = ['timeout', 'max_bytes'].map((name) =>
+    query.integer(name, { min: -1, max: Infinity })
+  )
+  return {
+    timeoutMs: Math.min(timeout < 0 ? options.timeoutMs : timeout, timeoutMsMax),
+    bytesMax: bytes > 0 ? bytes : Infinity
+  }
+}

@@ -1,0 +1,163 @@
+import {
+  applyConfigs,
+  type ConfigChange,
+  connectionFor,
+  requestName,
+  type Resource,
+  resourceText
+} from '@gregor/admin/configs'
+import { checked } from '@gregor/client'
+import type { HttpRequest, Route } from '@gregor/http'
+import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
+import { bodyOf, type Fields } from '../input/fields.ts'
+import { topicInPath } from '../topics.ts'
+import { brokerInPath } from './clusters.ts'
+import { clusterRoute, collectionRoutes, type Handler, type Place } from './resources.ts'
+
+/** By Kafka's codes (KIP-226). */
+const sources = [
+  'UNKNOWN',
+  'DYNAMIC_TOPIC_CONFIG',
+  'DYNAMIC_BROKER_CONFIG',
+  'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  'STATIC_BROKER_CONFIG',
+  'DEFAULT_CONFIG'
+]
+
+/** Something that has configs. */
+interface Owner {
+  readonly kind: string
+  readonly path: string
+  /** Both for the reference page. */
+  readonly what: string
+  readonly rightOn: string
+  readonly find: Handler<{
+    readonly resource: Resource
+    readonly fields: object
+    readonly placeOf: (config: string) => Place
+  }>
+}
+
+const owners: readonly Owner[] = [
+  {
+    kind: 'KafkaTopicConfig',
+    path: '/topics/{topic}/configs',
+    what: 'a topic',
+    rightOn: 'the topic',
+    async find(request, cluster) {
+      const { name } = await topicInPath(request)
+      return {
+        resource: { kind: 'topic', name },
+        fields: { topic_name: name },
+        placeOf: (config) => cluster.at('topic', name).at('config', config)
+      }
+    }
+  },
+  {
+    kind: 'KafkaBrokerConfig',
+    path: '/brokers/{broker}/configs',
+    what: 'a broker',
+    rightOn: 'the cluster',
+    async find(request, cluster) {
+      const id = await brokerInPath(request)
+      return {
+        resource: { kind: 'broker', name: String(id) },
+        fields: { broker_id: id },
+        placeOf: (config) => cluster.at('broker', id).at('config', config)
+      }
+    }
+  },
+  {
+    kind: 'KafkaClusterConfig',
+    path: '/broker-configs',
+    what: 'all brokers',
+    rightOn: 'the cluster',
+    find: (_, cluster) =>
+      Promise.resolve({
+        resource: { kind: 'broker', name: 'default' },
+        fields: { config_type: 'BROKER' },
+        placeOf: (config) => cluster.at('broker-config', config)
+      })
+  }
+]
+
+export const v3ConfigRoutes: readonly Route[] = owners.flatMap(routesOf)
+
+function routesOf(owner: Owner): Route[] {
+  const { kind, path, what, rightOn } = owner
+  const right = `AlterConfigs on ${rightOn}`
+  const altering =
+    (changeOf: (body: Fields, request: HttpRequest) => ConfigChange): Handler<void> =>
+    async (request, cluster) => {
+      const { resource } = await owner.find(request, cluster)
+      await applyConfigs(request.session, resource, changeOf(await bodyOf(request), request))
+    }
+  return [
+    ...collectionRoutes({
+      kind,
+      path,
+      what: `the configs of ${what}`,
+      right: `DescribeConfigs on ${rightOn}`,
+      all: (request: HttpRequest, cluster: Place) => configsOf(owner, request, cluster),
+      item: { path: '/{config}', keys: { config: 'name' } }
+    }),
+    clusterRoute(
+      { method: 'PUT', path: `${path}/{config}`, doc: `Sets a config of ${what}.`, right },
+      altering((body, { param }) => ({ set: { [param('config')]: valueIn(body) }, unset: [] }))
+    ),
+    clusterRoute(
+      { method: 'DELETE', path: `${path}/{config}`, doc: `Resets a config of ${what}.`, right },
+      altering((_, { param }) => ({ set: {}, unset: [param('config')] }))
+    ),
+    clusterRoute(
+      { method: 'POST', path: `${path}:alter`, doc: `Sets and resets configs of ${what}: all or none.`, right },
+      altering(changesIn)
+    )
+  ]
+}
+
+function valueIn(fields: Fields): string {
+  return fields.name('value') ?? fields.missing('value')
+}
+
+function changesIn(body: Fields): ConfigChange {
+  const changes = (body.objects('data') ?? body.missing('data')).map((item) => ({
+    name: item.name('name') ?? item.missing('name'),
+    value: item.choice('operation', ['SET', 'DELETE']) === 'DELETE' ? undefined : valueIn(item)
+  }))
+  return {
+    set: Object.fromEntries(changes.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]]))),
+    unset: changes.filter(({ value }) => value === undefined).map(({ name }) => name),
+    validateOnly: body.flag('validate_only') ?? false
+  }
+}
+
+async function configsOf(owner: Owner, request: HttpRequest, cluster: Place) {
+  const { resource, fields, placeOf } = await owner.find(request, cluster)
+  const connection = await connectionFor(request.session.cluster, resource)
+  const { results } = await connection.request(DescribeConfigsApi, {
+    resources: [{ ...requestName(resource), configurationKeys: null }],
+    includeSynonyms: true,
+    includeDocumentation: false
+  })
+  const { errorCode, errorMessage, configs } = results[0]!
+  checked(errorCode, `The configs of ${resourceText(resource)}`, errorMessage)
+  return configs
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map(({ name, value, configSource, readOnly, isSensitive, synonyms }) =>
+      placeOf(name).resource(owner.kind, {
+        ...fields,
+        name,
+        value,
+        is_default: sources[configSource] === 'DEFAULT_CONFIG',
+        is_read_only: readOnly,
+        is_sensitive: isSensitive,
+        source: sources[configSource],
+        synonyms: synonyms.map((synonym) => ({
+          name: synonym.name,
+          value: synonym.value,
+          source: sources[synonym.source]
+        }))
+      })
+    )
+}

@@ -1,0 +1,76 @@
+import { committedOffsets } from '@gregor/admin/groups'
+import { logPlace, partitionText } from '@gregor/client'
+import type { HttpRequest, Route } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { positionsAt } from '../reading/offsets.ts'
+import { retrying } from '../waiting.ts'
+import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
+import { collectionRoutes, getRoute, type Place } from './resources.ts'
+
+const right = 'Describe on the group and its topics'
+
+export const v3LagRoutes: readonly Route[] = [
+  ...collectionRoutes({
+    kind: 'KafkaConsumerLag',
+    path: `${groupPath}/lags`,
+    what: 'the lags of a group, by partition',
+    right,
+    all: lags,
+    item: partitionItem
+  }),
+  getRoute({ path: `${groupPath}/lag-summary`, doc: 'Shows the total and the largest lag of a group.', right }, summary)
+]
+
+/** The largest first. It fails while a partition has no leader: a sum without it would look healthy. */
+async function lags(request: HttpRequest, cluster: Place) {
+  const { session } = request
+  const { id, members } = await groupInPath(request)
+  const committed = await retrying(session, async () =>
+    committedOffsets(await session.cluster.coordinator(id, session.pause), id)
+  )
+  const ends = await positionsAt(session, committed, logPlace.latest, { readCommitted: true })
+  const owners = new Map(
+    members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
+  )
+  const all = committed.map(({ topic, partition, offset }, index) => {
+    const owner = owners.get(partitionText({ topic, partition }))
+    const end = ends[index]!.offset
+    return cluster
+      .at('consumer-group', id)
+      .at('lag', topic)
+      .at('partition', partition)
+      .resource('KafkaConsumerLag', {
+        consumer_group_id: id,
+        topic_name: topic,
+        partition_id: partition,
+        consumer_id: owner?.id ?? '',
+        instance_id: owner?.instanceId ?? null,
+        client_id: owner?.clientId ?? '',
+        current_offset: offset,
+        log_end_offset: end,
+        lag: Math.max(0, end - offset)
+      })
+  })
+  return all.sort((a, b) => b.lag - a.lag)
+}
+
+async function summary(request: HttpRequest, cluster: Place): Promise<object> {
+  const id = request.param('group')
+  const all = await lags(request, cluster)
+  const [worst] = all
+  if (worst === undefined)
+    throw refusal(RestCode.notFound, `Group ${id} has no lag yet, because it has committed no offsets.`)
+  const group = cluster.at('consumer-group', id)
+  return group.at('lag-summary').resource('KafkaConsumerGroupLagSummary', {
+    consumer_group_id: id,
+    max_lag_consumer_id: worst.consumer_id,
+    max_lag_instance_id: worst.instance_id,
+    max_lag_client_id: worst.client_id,
+    max_lag_topic_name: worst.topic_name,
+    max_lag_partition_id: worst.partition_id,
+    max_lag: worst.lag,
+    total_lag: all.reduce((sum, { lag }) => sum + lag, 0),
+    max_lag_consumer: group.at('consumer', worst.consumer_id).related,
+    max_lag_partition: cluster.at('topic', worst.topic_name).at('partition', worst.partition_id).related
+  })
+}

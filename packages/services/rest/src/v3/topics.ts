@@ -1,0 +1,124 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { alterTopic } from '@gregor/admin/topics'
+import { checked } from '@gregor/client'
+import { type Answer, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
+import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
+import { allTopics, type Topic, topicInPath } from '../topics.ts'
+import { patienceMs } from '../waiting.ts'
+import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
+
+const path = '/topics/{topic}'
+const brokersDefault = -1
+const operations = [
+  'read',
+  'write',
+  'create',
+  'delete',
+  'alter',
+  'describe',
+  'describeConfigs',
+  'alterConfigs'
+] as const
+
+export const v3TopicRoutes: readonly Route[] = [
+  getRoute({ path: '/topics', doc: 'Lists the topics.', right: 'Describe on each listed topic' }, list),
+  clusterRoute(
+    { method: 'POST', path: '/topics', doc: 'Creates a topic.', right: 'Create on the topic or the cluster' },
+    create
+  ),
+  getRoute({ path, doc: 'Shows a topic.', right: 'Describe on the topic' }, async (request, cluster) =>
+    topicJson(request, cluster, shapeOf(await topicInPath(request)))
+  ),
+  clusterRoute({ method: 'PATCH', path, doc: 'Adds partitions to a topic.', right: 'Alter on the topic' }, grow),
+  clusterRoute({ method: 'DELETE', path, doc: 'Deletes a topic.', right: 'Delete on the topic' }, remove)
+]
+
+interface Shape {
+  readonly name: string
+  readonly isInternal?: boolean
+  readonly numPartitions: number
+  readonly replicationFactor: number
+}
+
+const shapeOf = ({ name, isInternal, partitions }: Topic): Shape => ({
+  name,
+  isInternal,
+  numPartitions: partitions.length,
+  replicationFactor: partitions[0]?.replicaNodes.length ?? 0
+})
+
+function topicJson(request: HttpRequest, cluster: Place, topic: Shape): object {
+  const place = cluster.at('topic', topic.name)
+  const asked = queryOf(request).flag('include_authorized_operations') === true ? operations : []
+  return place.resource('KafkaTopic', {
+    topic_name: topic.name,
+    is_internal: topic.isInternal ?? false,
+    replication_factor: topic.replicationFactor,
+    partitions_count: topic.numPartitions,
+    partitions: place.at('partitions').related,
+    configs: place.at('configs').related,
+    authorized_operations: asked
+      .filter((operation) => request.caller.may(rights.topic[operation], topic.name))
+      .map(constantCase)
+  })
+}
+
+async function list(request: HttpRequest, cluster: Place): Promise<object> {
+  const topics = (await allTopics(request.session)).filter(({ isInternal }) => !isInternal)
+  return listOf(
+    'KafkaTopic',
+    request,
+    topics.map((topic) => topicJson(request, cluster, shapeOf(topic)))
+  )
+}
+
+async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
+  const body = await bodyOf(request)
+  body.only([
+    'topic_name',
+    'partitions_count',
+    'replication_factor',
+    'replicas_assignments',
+    'configs',
+    'validate_only'
+  ])
+  const validateOnly = body.flag('validate_only') ?? false
+  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: patienceMs }
+  const connection = await request.session.cluster.any()
+  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: patienceMs })).topics[0]!
+  checked(created.errorCode, `Topic ${created.name} was not created`, created.errorMessage)
+  const headers = { location: cluster.at('topic', created.name).url }
+  return json(topicJson(request, cluster, created), validateOnly ? {} : { status: 201, headers })
+}
+
+const newTopicOf = (body: Fields) => ({
+  name: body.name('topic_name') ?? body.missing('topic_name'),
+  numPartitions: body.integer('partitions_count', { min: brokersDefault }) ?? brokersDefault,
+  replicationFactor: body.integer('replication_factor', { min: brokersDefault, max: 2 ** 15 - 1 }) ?? brokersDefault,
+  assignments: (body.objects('replicas_assignments') ?? []).map((assignment) => ({
+    partitionIndex: assignment.integer('partition_id') ?? assignment.missing('partition_id'),
+    brokerIds: assignment.list('broker_ids', (item, at) => item.integer(at)) ?? assignment.missing('broker_ids')
+  })),
+  configs: (body.objects('configs') ?? []).map((config) => ({
+    name: config.name('name') ?? config.missing('name'),
+    value: config.name('value') ?? null
+  }))
+})
+
+async function grow(request: HttpRequest, cluster: Place): Promise<Answer> {
+  const body = await bodyOf(request)
+  const partitions = body.integer('partitions_count', { min: 1 }) ?? body.missing('partitions_count')
+  const topic = await topicInPath(request)
+  await alterTopic(request.session, topic.name, { partitions })
+  return json(topicJson(request, cluster, { ...shapeOf(topic), numPartitions: partitions }))
+}
+
+async function remove(request: HttpRequest): Promise<void> {
+  const { name } = await topicInPath(request)
+  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: patienceMs }
+  const connection = await request.session.cluster.any()
+  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: patienceMs })
+  for (const { errorCode, errorMessage } of responses) checked(errorCode, `Topic ${name} was not deleted`, errorMessage)
+}

@@ -1,0 +1,25 @@
+import type { Session } from '@gregor/admin'
+import { CommandError, isTemporary } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+
+/** How long a request waits for a leader or a coordinator before it fails with 503. */
+export const patienceMs = 15_000
+export const retryPauseMs = 100
+
+/** Repeats Kafka requests while a leader or a coordinator changes. */
+export async function retrying<Value>(
+  { clock, pause, stopping }: Session,
+  attempt: () => Promise<Value>
+): Promise<Value> {
+  const deadline = clock.monotonicMs() + patienceMs
+  for (;;) {
+    try {
+      return await attempt()
+    } catch (error) {
+      const passes =
+        error instanceof CommandError && (isTemporary(error) || error.errorCode === ErrorCode.STALE_MEMBER_EPOCH)
+      if (!passes || stopping.aborted || clock.monotonicMs() > deadline) throw error
+    }
+    await pause(retryPauseMs)
+  }
+}

@@ -1,0 +1,160 @@
+import { setImmediate as turn } from 'node:timers/promises'
+import { expect, test } from '@jest/globals'
+import type { Delivery, Outcome, TakeOptions, Verdict } from '@gregor/client'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+import { type Consumer, QueueMember } from '../../src/queues/queue-member.ts'
+
+/** A consumer whose rounds end when the test says so. */
+class ScriptedConsumer implements Consumer {
+  obstacle: string | undefined
+  locksHeld = 0
+  asked: TakeOptions | undefined
+  readonly told: string[] = []
+  answer = (_deliveries: Delivery[] | Promise<never>): void => {}
+
+  async join(): Promise<void> {}
+  async close(): Promise<void> {}
+
+  subscribe(topics: readonly string[]): void {
+    this.told.push(`subscribe ${topics.join() || 'nothing'}`)
+  }
+
+  take(options: TakeOptions): Promise<Delivery[]> {
+    this.asked = options
+    return new Promise((resolve) => (this.answer = resolve))
+  }
+
+  async acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
+    this.told.push(`${verdict} ${lock}`)
+    return { status: 'done', lockMs: 0 }
+  }
+}
+
+function story({ topics = ['jobs'], priority = [] as string[] } = {}) {
+  const time = new ManualTime()
+  const consumer = new ScriptedConsumer()
+  const member = new QueueMember({
+    node: { clock: time, scheduler: time },
+    topics,
+    consumer,
+    prepare: async () => {},
+    priority: () => priority,
+    onIdle: () => consumer.told.push('idle')
+  })
+  return {
+    time,
+    consumer,
+    member,
+    worker: async (recordsMax: number, waitMs = 20_000) => {
+      const end = new AbortController()
+      const worker = { got: undefined as unknown, leave: () => end.abort() }
+      member.take({ recordsMax, endMs: time.nowMs + waitMs, signal: end.signal }).then(
+        (deliveries) => (worker.got = deliveries.map(({ lock }) => lock)),
+        (error: unknown) => (worker.got = error)
+      )
+      await turn()
+      return worker
+    },
+    deliver: async (...locks: number[]) => {
+      consumer.answer(locks.map((lock) => ({ lock }) as Delivery))
+      await turn()
+    }
+  }
+}
+
+test('it asks for as many records as workers wait for, and serves the oldest first', async () => {
+  const { consumer, worker, deliver } = story()
+  const workers = [await worker(2), await worker(1), await worker(3)]
+  expect(consumer.asked?.recordsMax).toBe(2)
+  await deliver()
+  expect(consumer.asked?.recordsMax).toBe(6)
+  await deliver(1, 2, 3)
+  expect(workers.map(({ got }) => got)).toEqual([[1, 2], [3], undefined])
+  expect(consumer.asked?.recordsMax).toBe(3)
+})
+
+test('records for a worker that has gone go to another one, or are released', async () => {
+  const { consumer, worker, deliver } = story()
+  const gone = await worker(3)
+  const other = await worker(1)
+  gone.leave()
+  await deliver(1, 2, 3)
+  expect([gone.got, other.got]).toEqual([[], [1]])
+  expect(consumer.told).toEqual(['release 2', 'release 3'])
+})
+
+test('a worker is sent away only after a round that asked for it', async () => {
+  const { time, consumer, worker, deliver } = story()
+  const patient = await worker(1, 100)
+  const hasty = await worker(1, 0)
+  time.advance(200)
+  await deliver(1)
+  expect([patient.got, hasty.got, consumer.asked?.waitMs]).toEqual([[1], undefined, 0])
+  await deliver()
+  expect(hasty.got).toEqual([])
+})
+
+test('while a partition cannot be asked it is subscribed, and says so in place of an empty answer', async () => {
+  const { time, consumer, worker, deliver } = story()
+  const waiting = await worker(1, 2000)
+  time.advance(1000)
+  consumer.obstacle = 'jobs-1: no state'
+  await deliver()
+  time.advance(4000)
+  await deliver()
+  expect(waiting.got).toBeUndefined()
+  expect(consumer.told).toEqual(['subscribe nothing', 'subscribe jobs'])
+  time.advance(1000)
+  await deliver()
+  expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
+})
+
+test('it stays as long as a worker waits or holds a record, and for 5 s more', async () => {
+  const { time, consumer, member, worker, deliver } = story()
+  await worker(1, 60_000)
+  time.advance(30_000)
+  consumer.locksHeld = 1
+  await deliver(1)
+  time.advance(30_000)
+  await member.acknowledge(1, 'accept')
+  consumer.locksHeld = 0
+  time.advance(4000)
+  expect(consumer.told).toEqual(['subscribe nothing', 'accept 1'])
+  time.advance(1000)
+  expect([consumer.told.at(-1), time.timerCount]).toEqual(['idle', 0])
+})
+
+test('a refusal goes to all who wait', async () => {
+  const { consumer, member, worker } = story()
+  const workers = [await worker(1), await worker(1)]
+  const refusal = new Error('no right')
+  consumer.answer(Promise.reject(refusal))
+  await turn()
+  expect([...workers.map(({ got }) => got), member.hasFailed]).toEqual([refusal, refusal, true])
+})
+
+test('a topic in the middle does not starve between two busy ones', async () => {
+  const topics = ['urgent', 'normal', 'bulk']
+  const { consumer, worker, deliver } = story({ topics, priority: topics })
+  const firsts = []
+  for (let lock = 0; lock < 30; lock++) {
+    await worker(1)
+    firsts.push(consumer.asked?.topics?.join())
+    await deliver(lock)
+  }
+  expect(firsts.filter((topic) => topic !== 'urgent')).toEqual(['bulk', 'normal', 'bulk'])
+})
+
+test('urgent topics are asked first, except in one round of ten', async () => {
+  const { consumer, worker, deliver } = story({ topics: ['bulk', 'urgent'], priority: ['urgent', 'other'] })
+  const firsts = []
+  for (let lock = 0; lock < 10; lock++) {
+    await worker(1)
+    firsts.push(consumer.asked?.topics?.join())
+    await deliver(lock)
+  }
+  expect(firsts).toEqual([...Array<string>(9).fill('urgent'), 'bulk'])
+  await worker(1)
+  await deliver()
+  expect(consumer.asked).toEqual({ recordsMax: 1, bytesMax: 1 << 20, waitMs: 250 })
+})

@@ -1,0 +1,48 @@
+import { randomBytes } from 'node:crypto'
+import type { Caller, HttpNode } from '@gregor/http'
+import { expect, test } from '@jest/globals'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+import { queueMembers } from '../../src/queues/queue-members.ts'
+
+/** One of three brokers, which has room for two members in a group and three in all. */
+function broker() {
+  const time = new ManualTime()
+  const members = queueMembers.open({
+    clock: time,
+    scheduler: time,
+    random: { bytes: randomBytes },
+    metadata: { image: { brokers: new Set([1, 2, 3]) } },
+    config: { values: { 'group.share.max.size': 12, 'group.share.max.share.sessions': 18 } }
+  } as unknown as HttpNode)
+  const openSession = () => ({ clock: time, newId: () => 'id', close() {} })
+  const of = (principal: string, group: string, topics = ['jobs']) =>
+    members.of({ principal, openSession } as unknown as Caller, { group, topics })
+  return { time, members, of }
+}
+
+test('the workers of one user share a member, which nobody else finds', () => {
+  const { members, of } = broker()
+  const alice = of('alice', 'a')
+  expect(of('alice', 'a')).toBe(alice)
+  expect(of('bob', 'a')).not.toBe(alice)
+  expect(members.find(alice.key, { principal: 'alice', group: 'a' })).toBe(alice)
+  expect(members.find(alice.key, { principal: 'bob', group: 'a' })).toBeUndefined()
+  expect(members.find(alice.key, { principal: 'alice', group: 'b' })).toBeUndefined()
+})
+
+test('all brokers together leave half of a group and half of the sessions to Kafka clients', () => {
+  const { time, of } = broker()
+  of('alice', 'a')
+  of('alice', 'a', ['jobs', 'more'])
+  expect(() => of('bob', 'a')).toThrow('limit of 2 members in group a')
+  of('bob', 'b')
+  expect(() => of('bob', 'c')).toThrow('limit of 3 members in share groups')
+  time.advance(5000)
+  expect(of('bob', 'a').principal).toBe('bob')
+})
+
+test('the records that workers hold are bounded', () => {
+  const { of } = broker()
+  of('alice', 'a').member.locksHeld = 50_000
+  expect(() => of('alice', 'a')).toThrow('Accept or release some')
+})

@@ -1,0 +1,161 @@
+import { setImmediate as settled } from 'node:timers/promises'
+import { beforeAll, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { CommandError } from '@gregor/client'
+import { BatchBuilder, ErrorCode, type NewRecord, prepareZstd, setBaseOffset } from '@gregor/protocol'
+import type { FetchRequest } from '@gregor/protocol/messages/fetch'
+import { RecordReader } from '../../src/reading/record-reader.ts'
+import { pollPartition } from '../../src/v2/poll.ts'
+import { fakeRequest } from '../support/fake-request.ts'
+
+const batchRecords = 4
+const end = 10
+
+// The first fetch would else wait for it in real time.
+beforeAll(() => prepareZstd())
+
+function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
+  const builder = new BatchBuilder()
+  for (let count = 0; count < batchRecords; count++) builder.add({ key: null, value: null, timestamp: 0, ...record })
+  const batch = builder.build()
+  setBaseOffset(batch, 0, offset - (offset % batchRecords))
+  return batch
+}
+
+/** A reader of three partitions, whose fetches wait until the test answers them. */
+function reading(record: Partial<NewRecord> = {}) {
+  const leaders = [1, 2, 1]
+  const fetches: { readonly broker: number; answer(errorCode?: number): void; fail(): void }[] = []
+  const { request, time } = fakeRequest(leaders, async (_, { topics }: FetchRequest, broker) => {
+    const errorCode = await new Promise<number | undefined>((answer, reject) =>
+      fetches.push({ broker, answer, fail: () => reject(new CommandError('gone')) })
+    )
+    const partitions = topics[0]!.partitions.map(({ partition, fetchOffset }) => ({
+      partitionIndex: partition,
+      errorCode: errorCode ?? ErrorCode.NONE,
+      records: batchAround(fetchOffset, record)
+    }))
+    return { responses: [{ topic: 't', partitions }] }
+  })
+  const reader = new RecordReader(request, {
+    readCommitted: false,
+    endOf: () => end,
+    outOfRange: (_, { start }) => start
+  })
+  reader.seek(leaders.map((_, partition) => ({ topic: 't', partition, offset: 0 })))
+  const take = async (records: number) => {
+    let isWaiting = true
+    const waited = settled()
+      .then(() => settled())
+      .then(() => isWaiting && time.advance(1000))
+    const next = reader.next({ waitMs: 1000, signal: request.signal }, { records }).finally(() => (isWaiting = false))
+    return (await Promise.all([next, waited]))[0]
+  }
+  return { reader, leaders, fetches, take, time, signal: request.signal }
+}
+
+test('each record comes once and in order, whatever happens to fetches, leaders and memory', async () => {
+  const acts = ['take', 'take', 'unread', 'answer', 'answer', 'refuse', 'fail', 'elect', 'forget'] as const
+  const scripts = fc.array(fc.tuple(fc.constantFrom(...acts), fc.nat(2)), { minLength: 20, maxLength: 60 })
+  await fc.assert(
+    fc.asyncProperty(scripts, async (script) => {
+      const { reader, leaders, fetches, take } = reading()
+      const offsets: number[][] = [[], [], []]
+      const deliver = async (count: number) => {
+        for (const { partition, offset } of await take(count)) offsets[partition]!.push(offset)
+      }
+      for (const [act, n] of script) {
+        if (act === 'take') await deliver(n + 1)
+        else if (act === 'unread') reader.unread(await take(n + 1))
+        else if (act === 'elect') leaders[n] = 3 - leaders[n]!
+        else if (act === 'forget') reader.forget()
+        else if (act === 'fail') fetches.splice(n, 1)[0]?.fail()
+        else fetches.splice(n, 1)[0]?.answer(act === 'refuse' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE)
+      }
+      for (let round = 0; round < end; round++) {
+        for (const fetch of fetches.splice(0)) fetch.answer()
+        await deliver(Infinity)
+      }
+      expect(offsets).toEqual(leaders.map(() => Array.from({ length: end }, (_, offset) => offset)))
+    }),
+    { numRuns: 25 }
+  )
+})
+
+test('a silent leader delays no other, and a leader is asked again only when its records are taken', async () => {
+  const { fetches, take } = reading()
+  await take(1)
+  fetches.find(({ broker }) => broker === 2)!.answer()
+  for (const offset of [0, 1, 2]) expect(await take(1)).toMatchObject([{ partition: 1, offset }])
+  expect(fetches).toHaveLength(2)
+})
+
+test('records that were fetched over a second ago are fetched again, so that erased values are not delivered', async () => {
+  const record = { value: Buffer.from('secret') }
+  const { reader, fetches, take, time, signal } = reading(record)
+  await take(1)
+  fetches.splice(0, 1)[0]!.answer()
+  expect(await take(1)).toMatchObject([{ partition: 0, offset: 0, value: Buffer.from('secret') }])
+  record.value = Buffer.from('erased')
+  time.advance(1001)
+  const next = reader.next({ waitMs: 0, signal }, { records: 5 })
+  while (!fetches.some(({ broker }) => broker === 1)) await settled()
+  fetches.find(({ broker }) => broker === 1)!.answer()
+  expect((await next).map(({ partition, offset, value }) => `${partition}@${offset} ${String(value)}`)).toEqual([
+    ...[0, 1, 2, 3].map((offset) => `2@${offset} erased`),
+    '0@1 erased'
+  ])
+})
+
+test('a lost right ends the reading', async () => {
+  const { fetches, take } = reading()
+  await take(1)
+  fetches[0]!.answer(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+  await expect(take(1)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
+})
+
+/** A reader of one partition whose fetches have a storage error while `fails` says so. Every third of those is empty instead. */
+function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean) {
+  let fetches = 0
+  const { request, time } = fakeRequest([1], (_, { topics }: FetchRequest) => {
+    const { fetchOffset } = topics[0]!.partitions[0]!
+    const outcome = fails(elapsedMs(), fetchOffset)
+      ? { errorCode: fetches++ % 3 === 0 ? ErrorCode.NONE : ErrorCode.KAFKA_STORAGE_ERROR, records: null }
+      : { errorCode: ErrorCode.NONE, records: batchAround(fetchOffset, {}) }
+    return { responses: [{ topic: 't', partitions: [{ partitionIndex: 0, highWatermark: end, ...outcome }] }] }
+  })
+  const startMs = time.monotonicMs()
+  const elapsedMs = (): number => time.monotonicMs() - startMs
+  const reader = new RecordReader(request, { readCommitted: false, outOfRange: (_, { start }) => start })
+  reader.seek([{ topic: 't', partition: 0, offset: 0 }])
+  const { signal } = request
+  const read = async (): Promise<unknown> => {
+    const query = new URLSearchParams({ max_bytes: '1' })
+    const options = { format: 'binary', timeoutMs: 0, bytesMin: 0, signal, endOf: async () => end } as const
+    return JSON.parse(await pollPartition({ ...request, query }, reader, options))
+  }
+  return { reader, read, elapsedMs }
+}
+
+test('a storage error that lasts 15 s fails the read despite a shorter timeout, until the reader moves on', async () => {
+  const { reader, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
+  const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
+  await expect(read()).rejects.toMatchObject(failure)
+  await expect(read()).rejects.toMatchObject(failure)
+  expect(Math.floor(elapsedMs() / 1000)).toBe(15)
+  reader.seek([{ topic: 't', partition: 0, offset: 4 }])
+  expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
+})
+
+test('storage errors that each pass within 15 s only delay the records', async () => {
+  const { read } = withStorageErrors((elapsedMs, offset) => elapsedMs < (offset === 0 ? 14_000 : 28_000))
+  expect(await read()).toMatchObject([0, 1, 2, 3].map((offset) => ({ offset })))
+  expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
+})
+
+test('a record with countless headers is not unpacked', async () => {
+  const { fetches, take } = reading({ headers: Array.from({ length: 10_001 }, () => ({ key: '', value: null })) })
+  await take(1)
+  fetches[0]!.answer()
+  await expect(take(1)).rejects.toThrow(/more than 10000 headers.*go on at offset 4/)
+})

@@ -1,0 +1,47 @@
+import { Cluster, type Connection } from '@gregor/client'
+import type { HttpNode, HttpRequest, Part } from '@gregor/http'
+import { ApiKey, ErrorCode } from '@gregor/protocol'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+
+/** Answers all requests but Metadata. */
+type Serve = (apiKey: number, message: never, broker: number) => unknown
+
+/** A request in a cluster of brokers 1 and 2 with the topic `t`. Time passes by pauses only. `leaders` may be changed. */
+export function fakeRequest(leaders: readonly number[], serve: Serve) {
+  const time = new ManualTime()
+  const brokers = [1, 2].map((id) => ({ nodeId: id, host: 'broker', port: id }))
+  const metadata = () => {
+    const partitions = leaders.map((leaderId, partitionIndex) => ({ leaderId, partitionIndex }))
+    return { brokers, topics: [{ name: 't', topicId: 'id', errorCode: ErrorCode.NONE, partitions }] }
+  }
+  const dial = async ({ port }: { readonly port: number }) => {
+    const request = async ({ key }: { key: number }, message: never) =>
+      key === ApiKey.Metadata ? metadata() : serve(key, message, port)
+    return { open: true, request } as unknown as Connection
+  }
+  const openSession = () => {
+    const stop = new AbortController()
+    return {
+      cluster: new Cluster({ bootstrap: brokers, dial }),
+      clock: time,
+      pause: async (delayMs: number) => time.advance(delayMs),
+      stopping: stop.signal,
+      close: () => stop.abort()
+    }
+  }
+  const parts = new Map<Part<unknown>, unknown>()
+  const node = {
+    clock: time,
+    scheduler: time,
+    random: { int: () => 0 },
+    config: { values: { 'gregor.memory.max.bytes': 1 << 29 } },
+    part: (part: Part<unknown>): unknown => parts.get(part) ?? parts.set(part, part.open(node)).get(part)
+  } as unknown as HttpNode
+  const request = {
+    node,
+    session: openSession(),
+    caller: { openSession, require() {} },
+    signal: new AbortController().signal
+  }
+  return { request: request as unknown as HttpRequest, time }
+}

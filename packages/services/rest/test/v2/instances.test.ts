@@ -1,0 +1,40 @@
+import { expect, test } from '@jest/globals'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+import { Instances, instancesMax } from '../../src/v2/instances.ts'
+
+const minute = 60_000
+
+function table() {
+  const time = new ManualTime()
+  const instances = new Instances(time)
+  const closed: object[] = []
+  const add = (key: string) => instances.add(key, () => ({ close: async (how) => void closed.push({ key, ...how }) }))
+  return { time, instances, closed, add }
+}
+
+test('a forgotten instance ends five minutes after its last call, and confirms nothing', async () => {
+  const { time, instances, closed, add } = table()
+  add('a')
+  time.advance(4 * minute)
+  await instances.use('a', async () => time.advance(10 * minute))
+  time.advance(5 * minute - 1)
+  expect(closed).toEqual([])
+  time.advance(1)
+  expect(closed).toEqual([{ key: 'a', confirmed: false }])
+  expect(instances.has('a')).toBe(false)
+})
+
+test('a deleted instance leaves no timer that would end the next of its name', async () => {
+  const { time, instances, add } = table()
+  add('a')
+  await instances.use('a', () => instances.delete('a'))
+  expect(time.timerCount).toBe(0)
+})
+
+test('their number is bounded, and all end with the broker', async () => {
+  const { instances, closed, add } = table()
+  for (let count = 0; count < instancesMax; count++) add(String(count))
+  expect(() => add('more')).toThrow('Delete unused ones')
+  await instances.close()
+  expect(closed).toHaveLength(instancesMax)
+})

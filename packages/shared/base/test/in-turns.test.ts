@@ -1,0 +1,75 @@
+import { expect, test } from '@jest/globals'
+import { InTurns } from '../src/index.ts'
+import { ManualTime } from '../../../../test/support/manual-time.ts'
+
+interface Worked {
+  readonly items: InTurns<number>
+  readonly done: number[]
+  /** How often nothing waited any more. */
+  readonly idleTimes: () => number
+  /** Lets a turn of the event loop pass. */
+  readonly pass: () => void
+}
+
+/** Notes the items that it has done; `work` may take time. */
+function worked(work: (item: number, clock: ManualTime) => void = () => {}): Worked {
+  let tasks: (() => void)[] = []
+  const clock = new ManualTime()
+  const scheduler = { defer: (task: () => void) => void tasks.push(task), after: () => ({ cancel: () => {} }) }
+  const done: number[] = []
+  let idle = 0
+  const items = new InTurns<number>(
+    { scheduler, clock },
+    (item) => {
+      work(item, clock)
+      done.push(item)
+    },
+    () => idle++
+  )
+  const pass = (): void => {
+    const due = tasks
+    tasks = []
+    for (const task of due) task()
+  }
+  return { items, done, idleTimes: () => idle, pass }
+}
+
+test('few items are done at once, and of many some in each turn, in order', () => {
+  const { items, done, idleTimes, pass } = worked()
+  items.add(0)
+  expect([done, items.idle]).toEqual([[0], true])
+  pass()
+  const all = Array.from({ length: 100 }, (_, index) => index)
+  for (const item of all) items.add(item)
+  expect([done.length, items.idle, idleTimes()]).toEqual([33, false, 0])
+  // What comes again while it waits is done once.
+  items.add(99)
+  for (const expected of [65, 97, 101]) {
+    pass()
+    expect(done).toHaveLength(expected)
+  }
+  expect([done, items.idle, idleTimes()]).toEqual([[0, ...all], true, 1])
+})
+
+test('what is needed now does not wait for its turn', () => {
+  const { items, done, idleTimes, pass } = worked()
+  for (let item = 0; item < 34; item++) items.add(item)
+  items.hurry(33)
+  items.hurry(33)
+  items.hurry(5)
+  expect([done.length, done.at(-1), idleTimes()]).toEqual([33, 33, 0])
+  items.hurry(32)
+  expect([done.length, done.at(-1), idleTimes()]).toEqual([34, 32, 1])
+  pass()
+  expect([done.length, idleTimes()]).toEqual([34, 1])
+})
+
+test('of slow items each turn does as many as there is time for, and at least one', () => {
+  const { items, done, pass } = worked((item, clock) => clock.advance(item))
+  for (const item of [3, 3, 3, 50, 1, 2]) items.add(item)
+  expect(done).toEqual([3, 3])
+  for (const expected of [4, 6]) {
+    pass()
+    expect(done).toHaveLength(expected)
+  }
+})

@@ -1,0 +1,124 @@
+import { type ChildProcess, fork, type Serializable } from 'node:child_process'
+import { once } from 'node:events'
+import { fileURLToPath } from 'node:url'
+import { err, ok } from '@gregor/base'
+import type { Outcome, SchemaFault } from '../types.ts'
+import type { Reply } from './serve-tasks.ts'
+
+export interface WorkerLimits {
+  /** For one task, from when the worker begins it. */
+  readonly deadlineMs: number
+  /** A task that has waited longer for its turn is not begun. */
+  readonly waitMs: number
+  /** An idle worker ends after this time, and frees its memory. */
+  readonly idleMs: number
+  readonly heapMb: number
+}
+
+const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other requests. Try again.' }
+const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another one.' }
+
+/**
+ * Does one task at a time in a child process, whose file calls `serveTasks`. A task that needs too much time or memory
+ * ends the process, and the next task starts a new one.
+ *
+ * A thread would not do: V8 aborts the whole process when one large allocation passes the memory limit of a thread.
+ */
+export class BoundedWorker<Task extends Serializable> {
+  readonly #entry: URL
+  readonly #limits: WorkerLimits
+  #worker: ChildProcess | undefined
+  #last: Promise<unknown> = Promise.resolve()
+  #idle: NodeJS.Timeout | undefined
+  #current: AbortController | undefined
+  #closed = false
+
+  constructor(entry: URL, limits: WorkerLimits) {
+    this.#entry = entry
+    this.#limits = limits
+  }
+
+  /** Rejects only if the worker itself is at fault. */
+  ask<Answer>(task: Task): Promise<Outcome<Answer>> {
+    const latest = performance.now() + this.#limits.waitMs
+    const answer = this.#last.then(() => {
+      if (this.#closed) return err(CLOSED)
+      return performance.now() > latest ? err(BUSY) : this.#run<Answer>(task)
+    })
+    this.#last = answer.catch(() => undefined)
+    return answer
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true
+    this.#current?.abort(CLOSED)
+    await this.#last
+    await this.#end()
+  }
+
+  async #run<Answer>(task: Task): Promise<Outcome<Answer>> {
+    const { deadlineMs, idleMs } = this.#limits
+    const current = (this.#current = new AbortController())
+    const { signal } = current
+    let deadline: NodeJS.Timeout | undefined
+    clearTimeout(this.#idle)
+    try {
+      const worker = this.#worker ?? (await this.#start(signal))
+      deadline = setTimeout(() => current.abort(tooCostly(`${deadlineMs / 1000} s`)), deadlineMs)
+      // If it cannot be sent, the worker has ended, and its exit tells why.
+      worker.send(task, () => undefined)
+      const [reply] = (await once(worker, 'message', { signal })) as [Reply]
+      if ('error' in reply) throw reply.error
+      worker.unref()
+      worker.channel?.unref()
+      this.#idle = setTimeout(() => void this.#end(), idleMs).unref()
+      return ok(reply.answer as Answer)
+    } catch (error) {
+      await this.#end()
+      if (!signal.aborted) throw error
+      if (signal.reason instanceof Error) throw signal.reason
+      return err(signal.reason as SchemaFault)
+    } finally {
+      clearTimeout(deadline)
+    }
+  }
+
+  async #start(signal: AbortSignal): Promise<ChildProcess> {
+    const worker = fork(fileURLToPath(this.#entry), {
+      // On Linux a lowered priority holds for one thread only: V8's helpers would compete with the broker.
+      // Fast API calls can abort Node 26 (see avoid-node-abort.ts in packages/apps/server).
+      execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded', '--no-turbo-fast-api-calls'],
+      serialization: 'advanced',
+      stdio: 'ignore'
+    })
+    const lost = (reason: SchemaFault | Error): void => {
+      if (this.#worker !== worker) return
+      this.#worker = undefined
+      this.#current?.abort(reason)
+    }
+    this.#worker = worker.on('error', lost).on('exit', (code, killedBy) => lost(this.#reasonOfExit(code, killedBy)))
+    await once(worker, 'message', { signal })
+    return worker
+  }
+
+  #reasonOfExit(code: number | null, signal: NodeJS.Signals | null): SchemaFault | Error {
+    if (code === 1) return new Error(`${fileURLToPath(this.#entry)} ended with an error`)
+    // These reach the worker when they are sent to the broker's whole group of processes.
+    if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') return CLOSED
+    return tooCostly(`${this.#limits.heapMb} MiB`)
+  }
+
+  async #end(): Promise<void> {
+    const worker = this.#worker
+    this.#worker = undefined
+    clearTimeout(this.#idle)
+    if (worker?.pid === undefined || !worker.kill('SIGKILL')) return
+    worker.ref()
+    await new Promise((resolve) => worker.once('exit', resolve))
+  }
+}
+
+const tooCostly = (amount: string): SchemaFault => ({
+  kind: 'limit',
+  message: `The work needs more than ${amount}. Use a simpler schema or pattern, or less data at once.`
+})

@@ -1,0 +1,135 @@
+import { type Token, tokensOf } from './code-tokens.ts'
+import { type Declaration, declarationsOf } from './declarations.ts'
+import { type Mutant, MutantError } from './mutant.ts'
+
+export interface CodeFile {
+  readonly path: string
+  readonly code: string
+}
+
+/** Where the text of a mutant is, or something of the same shape. */
+interface Place {
+  readonly file: CodeFile
+  readonly start: number
+  readonly end: number
+  /** The innermost function around it. */
+  readonly within: string
+  /** What the names of the mutant's text are called here. */
+  readonly names: ReadonlyMap<string, string>
+  /** How many of them are still called the same. */
+  readonly kept: number
+}
+
+/**
+ * The file that a mutant changes, with the bug in it.
+ *
+ * A mutant survives most changes of the code around it: its function may move to another file, its text may be formatted
+ * anew, and up to half of the names in it may be others, each the same one throughout; they are put into the replacement
+ * too. Of several such places in the function the one that kept the most names is taken, and it must be one.
+ */
+export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
+  const places = placesOf(mutant, files, mutant.in)
+  const kept = Math.max(...places.map((place) => place.kept))
+  const [place, ...others] = places.filter((each) => each.kept === kept)
+  if (place === undefined || others.length > 0) throw new MutantError(refusal(mutant, files, others.length))
+  const { file, start, end, names } = place
+  return { path: file.path, code: file.code.slice(0, start) + renamed(mutant.replace, names) + file.code.slice(end) }
+}
+
+/** All places of a mutant's text, in the functions of one name or in any. */
+function placesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): Place[] {
+  const wanted = tokensOf(find)
+  const names = wanted.filter(({ isName }) => isName).length
+  return files.flatMap((file) => {
+    if (name !== undefined && !declares(file, name)) return []
+    const { tokens, declarations } = parsed(file)
+    const scopes = name === undefined ? undefined : declarations.filter((declaration) => declaration.name === name)
+    const places: Place[] = []
+    for (let at = 0; at + wanted.length <= tokens.length; at++) {
+      const isAround = ({ start, end }: Declaration): boolean => start <= at && at + wanted.length <= end
+      if (scopes?.some(isAround) === false) continue
+      const match = matched(wanted, tokens, at)
+      if (match === undefined || match.kept * 2 < names) continue
+      const end = tokens[at + wanted.length - 1]!.end
+      places.push({
+        file,
+        start: tokens[at]!.start,
+        end,
+        within: declarations.findLast(isAround)?.name ?? '',
+        ...match
+      })
+    }
+    return places
+  })
+}
+
+interface ParsedFile {
+  readonly tokens: readonly Token[]
+  readonly declarations: readonly Declaration[]
+}
+
+const parsedFiles = new WeakMap<CodeFile, ParsedFile>()
+
+/** The pieces of a file, found once for all mutants. */
+function parsed(file: CodeFile): ParsedFile {
+  const known = parsedFiles.get(file)
+  if (known !== undefined) return known
+  const tokens = tokensOf(file.code)
+  const fresh = { tokens, declarations: declarationsOf(tokens) }
+  parsedFiles.set(file, fresh)
+  return fresh
+}
+
+function declares(file: CodeFile, name: string): boolean {
+  return file.code.includes(name) && parsed(file).declarations.some((declaration) => declaration.name === name)
+}
+
+/** Whether the same code is at a place, under whatever names. */
+function matched(
+  wanted: readonly Token[],
+  tokens: readonly Token[],
+  at: number
+): Pick<Place, 'names' | 'kept'> | undefined {
+  const names = new Map<string, string>()
+  let kept = 0
+  for (const [index, { text, isName }] of wanted.entries()) {
+    const found = tokens[at + index]!
+    if (found.text === text && !isName) continue
+    if (!isName || !found.isName || (names.get(text) ?? found.text) !== found.text) return undefined
+    names.set(text, found.text)
+    if (found.text === text) kept++
+  }
+  return { names, kept }
+}
+
+/** Code with other names. */
+function renamed(code: string, names: ReadonlyMap<string, string>): string {
+  let result = ''
+  let copied = 0
+  for (const { text, start, end, isName } of tokensOf(code)) {
+    const name = isName ? names.get(text) : undefined
+    if (name === undefined) continue
+    result += code.slice(copied, start) + name
+    copied = end
+  }
+  return result + code.slice(copied)
+}
+
+/** Says which function is gone or changed, and where its text is now. */
+function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): string {
+  const { name, in: where, find } = mutant
+  const problem = others > 0 ? `is ${others + 1} times in` : 'is not in'
+  const known = files.some((file) => declares(file, where))
+  const elsewhere = placesOf(mutant, files)
+    .toSorted((left, right) => right.kept - left.kept)
+    .slice(0, 3)
+    .map(({ file, within }) => `${within} (${file.path})`)
+  return [
+    known
+      ? `the planted bug ${name} replaces text that ${problem} ${where}():`
+      : `the planted bug ${name} belongs into the function ${where}(), which was not found. It replaces:`,
+    ...find.split('\n').map((line) => `    ${line}`),
+    elsewhere.length > 0 ? `  The like is in ${elsewhere.join(', ')}.` : '  There is nothing like it in the code.',
+    '  Bring its "in" and "find" in line with the code (packages/testing/simulator/src/mutants).'
+  ].join('\n')
+}

@@ -1,0 +1,92 @@
+import type { Mutant } from './mutant.ts'
+
+/** What producers and consumers are told. */
+export const replicationRequestMutants: readonly Mutant[] = [
+  {
+    name: 'append-acks-by-leader-alone',
+    in: 'answerWhenDurable',
+    find: 'const queue = acks === -1 ? partition.committed : partition.flushed;',
+    replace: 'const queue = partition.flushed;',
+    breaks: 'acks=all is answered when the leader alone has the records.',
+    violates: ['P3', 'P4']
+  },
+  {
+    name: 'append-acks-repeat-at-once',
+    in: 'answerWhenDurable',
+    find: 'if (acks === 0 || reached >= end)',
+    replace: 'if (acks === 0 || batch.duplicate || reached >= end)',
+    breaks: 'A batch that was sent again is acknowledged although the first is not committed.',
+    bug: 'B26',
+    violates: ['P3', 'P4'],
+    outside: {
+      suite: 'packages/broker/replication/test/produce.test.ts',
+      why: 'It takes a batch that is sent again over a new connection and lost by the leader before it is committed.'
+    }
+  },
+  {
+    name: 'append-acks-after-timeout',
+    in: 'answerWhenDurable',
+    find: 'expired: () => unconfirmedOutcome(acks, partition, end)',
+    replace: 'expired: () => appendedOutcome(batch, log)',
+    breaks: 'What did not get committed in time is acknowledged.',
+    violates: ['P3', 'P4']
+  },
+  {
+    name: 'append-acks-after-leadership',
+    in: 'answerWhenDurable',
+    find: 'lost: () => this.#lost(partition)',
+    replace: 'lost: () => appendedOutcome(batch, log)',
+    breaks: 'A leader that was replaced acknowledges what waits.',
+    violates: ['P3', 'P14']
+  },
+  {
+    name: 'append-acks-one-early',
+    in: 'advance',
+    find: 'this.#items[this.#head].offset <= position',
+    replace: 'this.#items[this.#head].offset <= position + 1',
+    breaks: 'A batch is acknowledged when all but its last record is committed.',
+    violates: ['P3', 'P4']
+  },
+  {
+    name: 'append-answers-offset-zero',
+    in: 'appendedOutcome',
+    find: 'baseOffset: batch.baseOffset,',
+    replace: 'baseOffset: batch.duplicate ? 0 : batch.baseOffset,',
+    breaks: 'The answer to a batch that was sent again says offset 0.',
+    bug: 'B29',
+    violates: ['T1', 'P3']
+  },
+  {
+    name: 'fetch-beyond-high-watermark',
+    in: 'readableEnd',
+    find: 'return readCommitted ? log.lastStableOffset : log.highWatermark;',
+    replace: 'return log.logEndOffset;',
+    breaks: 'Consumers read what is not committed.',
+    violates: ['P13']
+  },
+  {
+    name: 'fetch-from-follower-beyond-high-watermark',
+    in: 'lookAt',
+    find: 'const limit = readableEnd(log, readCommitted);',
+    replace: "const limit = role.kind === 'follower' ? log.logEndOffset : readableEnd(log, readCommitted);",
+    breaks: 'Consumers that read from a follower get all that it has.',
+    violates: ['P13']
+  },
+  {
+    name: 'fetch-from-follower-without-aborted',
+    in: 'take',
+    find: 'this.#outcomes.push({ ...fetched(log, records), aborted });',
+    replace: "this.#outcomes.push({ ...fetched(log, records), aborted: role.kind === 'follower' ? [] : aborted });",
+    breaks: 'A follower does not tell consumers which transactions were aborted.',
+    violates: ['T6']
+  },
+  {
+    name: 'scan-before-committed-is-known',
+    in: 'scan',
+    find: 'await untilCommittedIsKnown(led);',
+    replace: '',
+    breaks: 'A coordinator loads before its leader knows what is committed, and forgets the rest.',
+    bug: 'B20',
+    violates: ['C3', 'C1']
+  }
+]

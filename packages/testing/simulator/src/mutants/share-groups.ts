@@ -1,0 +1,119 @@
+import type { Mutant } from './mutant.ts'
+
+const mutants: readonly Mutant[] = [
+  {
+    name: 'share-accept-confirmed-before-saved',
+    in: 'acknowledge',
+    find: 'onlyRenews ? Promise.resolve(undefined) : this.persister.saved(state)',
+    replace: 'Promise.resolve(undefined)',
+    breaks: 'An acknowledgement is confirmed before the share coordinator has saved it.',
+    violates: ['Q2', 'Q4', 'Q9']
+  },
+  {
+    name: 'share-released-taken-for-done',
+    in: 'isSettled',
+    find: 'deliveryState !== DeliveryState.available',
+    replace: 'deliveryState >= DeliveryState.available',
+    breaks: 'A new leader skips the records that were released under the one before.',
+    violates: ['Q1']
+  },
+  {
+    name: 'share-count-not-saved',
+    in: 'release',
+    find: 'DeliveryState.available, range.deliveryCount',
+    replace: 'DeliveryState.available, 0',
+    breaks: 'A new leader counts the deliveries of a record from the start.',
+    violates: ['Q3', 'Q4']
+  },
+  {
+    name: 'share-anybody-acknowledges',
+    in: 'check',
+    find: 'held.firstOffset > offset || !mayAcknowledge(memberId, held.lock)',
+    replace: 'held.firstOffset > offset',
+    breaks: 'A worker can acknowledge a record that another one holds.',
+    violates: ['Q2', 'Q5']
+  },
+  {
+    name: 'share-renewal-without-effect',
+    in: 'apply',
+    find: '{ ...range.lock, endMs: this.#endOfLock(now) }',
+    replace: '{ ...range.lock }',
+    breaks: 'A renewal is confirmed, and the lock ends as before.',
+    violates: ['Q5']
+  },
+  {
+    name: 'share-key-goes-on-after-release',
+    in: 'saved',
+    find: "next === 'end-turn' || next === 'dead-letter'",
+    replace: "next !== 'offer'",
+    breaks: 'The next record of a key overtakes one that was released.',
+    violates: ['Q6']
+  },
+  {
+    name: 'share-expiry-ignored-at-retry',
+    in: 'acquire',
+    find: '(candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs',
+    replace: 'candidate.deliveryCount === 0 && (candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs',
+    breaks: 'A record that has expired since its first delivery is delivered again.',
+    violates: ['Q7']
+  },
+  {
+    name: 'share-aborted-first-batch-delivered',
+    in: 'isAborted',
+    find: 'one.firstOffset <= baseOffset',
+    replace: 'one.firstOffset < baseOffset',
+    breaks: 'A group with read_committed gets the first batch of an aborted transaction.',
+    violates: ['Q8']
+  },
+  {
+    name: 'share-dead-letter-left-to-nobody',
+    in: 'giveUp',
+    find: 'DeliveryState.archiving, range.deliveryCount',
+    replace: 'DeliveryState.archived, range.deliveryCount',
+    breaks: 'A record is saved as archived before its dead letter is written, so the next leader writes none.',
+    violates: ['Q1', 'Q9']
+  },
+  {
+    name: 'share-key-stays-blocked',
+    in: 'endTurn',
+    find: "next?.state === 'blocked'",
+    replace: "next?.state === 'blocked' && range.deliveryCount < 2",
+    breaks: 'When a record took more than one try, the next one of its key waits for ever.',
+    violates: ['Q10']
+  },
+  {
+    name: 'share-reset-only-forwards',
+    in: 'initialize',
+    find: 'leaderEpoch: -1, startOffset,',
+    replace: 'leaderEpoch: -1, startOffset: Math.max(startOffset, state?.startOffset ?? -1),',
+    breaks: 'A reset to an earlier offset is confirmed, and the records are not delivered again.',
+    violates: ['Q1']
+  },
+  {
+    name: 'share-old-leader-not-fenced',
+    in: 'checkChange',
+    find: 'change.leaderEpoch < state.leaderEpoch',
+    replace: 'change.leaderEpoch < 0',
+    breaks: 'The share coordinator saves acknowledgements for a leader that has been replaced.',
+    violates: ['Q2', 'Q4'],
+    outside: {
+      suite: 'packages/broker/coordinator/test/share-state/calls.test.ts',
+      why: 'A replaced leader must reach the share coordinator before it hears of its successor, while its worker still waits.'
+    }
+  },
+  {
+    name: 'share-reset-unnoticed',
+    in: 'confirm',
+    find: 'summary.stateEpoch === this.#stateEpoch && summary.leaderEpoch === leaderEpoch',
+    replace: 'summary.leaderEpoch <= leaderEpoch',
+    breaks: 'A leader that has nothing left to save never learns that the offsets of the group were reset.',
+    violates: ['Q10'],
+    outside: {
+      suite: 'packages/broker/share/test/saved-state.test.ts',
+      why: 'No record may come after the reset, because the next acknowledgement tells the leader too.'
+    }
+  }
+]
+
+/** Share groups: the leaders of partitions, and the share coordinator. */
+export const shareGroupMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, queues: true }))

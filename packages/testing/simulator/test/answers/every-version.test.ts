@@ -1,0 +1,92 @@
+// Every API that is advertised, in every version, by a cluster that has something of everything: what an answer says in one
+// version it says in all that have a place for it, and no version is a reason for an error.
+import { ErrorCode } from '@gregor/protocol'
+import { beforeAll, describe, expect, test } from '@jest/globals'
+import { apiSchemas } from '../../../../shared/protocol/src/generator/schemas.ts'
+import type { ApiSchema } from '../../../../shared/protocol/src/schema/schema.ts'
+import { parseVersions } from '../../../../shared/protocol/src/schema/versions.ts'
+import { advertisedApis } from '@gregor/kafka-api'
+import { FullCluster } from './full-cluster.ts'
+import { apiOf, type AnyApi, cut, filledIn, has, placesIn, type Message } from './message-fields.ts'
+import { questions } from './full-answers.ts'
+
+let full: FullCluster
+beforeAll(async () => {
+  full = await FullCluster.start()
+}, 60_000)
+
+/** Of who leads or coordinates something else: the client is to ask another broker. */
+const notHere = new Set<string>(['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
+/** After which a client asks again. */
+const passing = new Set<string>([
+  'CONCURRENT_TRANSACTIONS',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE'
+])
+
+const nameOf = (code: unknown): string =>
+  Object.entries(ErrorCode).find(([, known]) => known === code)?.[0] ?? String(code)
+
+function errorsIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(errorsIn)
+  if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return []
+  return Object.entries(value).flatMap(([key, inner]) =>
+    /errorcode$/i.test(key) && inner !== 0 ? [nameOf(inner)] : errorsIn(inner)
+  )
+}
+
+interface Answer {
+  readonly response: Message
+  readonly errors: readonly string[]
+}
+
+/** What each broker that lives answers. */
+async function answers(schema: ApiSchema, api: AnyApi, version: number): Promise<Answer[]> {
+  const { ask } = questions[schema.name]!
+  const found: Answer[] = []
+  for (const [broker, client] of full.links) {
+    for (let attempt = 0; ; attempt++) {
+      const request = cut(schema.request, await ask(full, version, broker), version)
+      const response = await client.request(api, version, request)
+      const errors = errorsIn(response)
+      if (attempt < 100 && errors.some((error) => passing.has(error))) continue
+      found.push({ response, errors })
+      break
+    }
+  }
+  return found
+}
+
+/** A field that only says what went wrong, or that the client is held back, is empty in a good answer. */
+const ofTrouble = /(^|\.)(\w*[eE]rrorCode|\w*[eE]rrorMessage|throttleTimeMs)$/
+
+describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
+  const schema = apiSchemas.find(({ key }) => key === apiKey)!
+  const { min } = parseVersions(schema.versions)
+  const versions = Array.from({ length: maxVersion - min + 1 }, (_, index) => min + index)
+
+  test(`v${schema.versions}`, async () => {
+    const question = questions[name]
+    if (question === undefined) throw new Error(`full-answers.ts has no request for ${name}`)
+    const api = await apiOf(schema)
+    const filled = new Map<number, ReadonlySet<string>>()
+    for (const version of versions) {
+      const given = await full.live(() => answers(schema, api, version))
+      const unexpected = given.flatMap(({ errors }) =>
+        errors.filter((error) => !notHere.has(error) && !question.errors?.some((expected) => expected === error))
+      )
+      expect({ version, unexpected }).toEqual({ version, unexpected: [] })
+      expect(given.some(({ errors }) => !errors.some((error) => notHere.has(error)))).toBe(true)
+      filled.set(version, new Set(given.flatMap(({ response }) => [...filledIn(schema.response, response)])))
+    }
+    const lost: string[] = []
+    for (const { path, fields } of placesIn(schema.response)) {
+      if (ofTrouble.test(path) || lost.some((above) => path.startsWith(`${above}.`))) continue
+      const able = versions.filter((version) => fields.every((field) => has(field, version)))
+      const silent = able.filter((version) => !filled.get(version)!.has(path))
+      if (silent.length === 0) continue
+      lost.push(silent.length === able.length ? path : `${path} in ${silent.join(', ')}`)
+    }
+    expect(lost).toEqual(question.empty ?? [])
+  }, 60_000)
+})

@@ -1,0 +1,76 @@
+// Messages by their schemas: what a version has of them, and what in them is set.
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import type { Api } from '@gregor/protocol'
+import type { ApiSchema, Field, Struct } from '../../../../shared/protocol/src/schema/schema.ts'
+import { parseVersions } from '../../../../shared/protocol/src/schema/versions.ts'
+
+export type Message = Readonly<Record<string, unknown>>
+
+/** The codec of an API whose types are not known where it is used. */
+export type AnyApi = Api<Message, Message, Message, Message>
+
+export async function apiOf({ name }: ApiSchema): Promise<AnyApi> {
+  const file = name.replace(/(?<=[a-z])(?=[A-Z])/g, '-').toLowerCase()
+  const messages = (await import(`@gregor/protocol/messages/${file}`)) as Record<string, unknown>
+  return messages[`${name}Api`] as AnyApi
+}
+
+export function has({ versions }: Field, version: number): boolean {
+  const { min, max } = parseVersions(versions)
+  return version >= min && version <= max
+}
+
+function structOf({ type }: Field): Struct | undefined {
+  if (type.kind === 'struct') return type.struct
+  return type.kind === 'array' && typeof type.element !== 'string' ? type.element : undefined
+}
+
+const elements = (value: unknown): Message[] => (Array.isArray(value) ? value : [value]) as Message[]
+
+/** The part of a message that a version has a place for. */
+export function cut(fields: readonly Field[], message: Message, version: number): Message {
+  const present = fields.filter((field) => has(field, version) && message[field.name] !== undefined)
+  return Object.fromEntries(
+    present.map((field) => {
+      const value = message[field.name]
+      const struct = structOf(field)
+      if (struct === undefined || value === null) return [field.name, value]
+      const parts = elements(value).map((element) => cut(struct.fields, element, version))
+      return [field.name, Array.isArray(value) ? parts : parts[0]]
+    })
+  )
+}
+
+/** A field of a message, with the names of those that hold it. */
+export interface Place {
+  readonly path: string
+  /** Those that hold it, and itself: all must be in a version for the place to be there. */
+  readonly fields: readonly Field[]
+}
+
+/** All places that the fields have, whether or not a message fills them. */
+export function placesIn(fields: readonly Field[], above: Place = { path: '', fields: [] }): Place[] {
+  return fields.flatMap((field) => {
+    const place = { path: `${above.path}${field.name}`, fields: [...above.fields, field] }
+    const inner = structOf(field)?.fields ?? []
+    return [place, ...placesIn(inner, { ...place, path: `${place.path}.` })]
+  })
+}
+
+/** The paths of all fields that say something: neither their default, nor the -1 or 0 that stands for "unknown". */
+export function* filledIn(fields: readonly Field[], message: Message, above = ''): Generator<string> {
+  for (const field of fields) {
+    const value = message[field.name]
+    if (!says(field, value)) continue
+    const path = `${above}${field.name}`
+    yield path
+    const struct = structOf(field)
+    if (struct !== undefined) for (const element of elements(value)) yield* filledIn(struct.fields, element, `${path}.`)
+  }
+}
+
+function says({ options }: Field, value: unknown): boolean {
+  if (value === undefined || value === null || value === (options.default ?? undefined)) return false
+  if (Buffer.isBuffer(value) || Array.isArray(value)) return value.length > 0
+  return value !== 0 && value !== -1 && value !== '' && value !== false && value !== ZERO_TOPIC_ID
+}

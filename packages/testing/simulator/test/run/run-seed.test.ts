@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from '@jest/globals'
+import { drawRun, faultKinds, runSeed } from '../../src/index.ts'
+
+describe('a run of one seed', () => {
+  test('is clean, does work, and leaves the same trace when it is run again', async () => {
+    const first = await runSeed(11)
+    expect(first.failure).toBeUndefined()
+    expect(first.counts.get('acknowledged')).toBeGreaterThan(10)
+    expect(first.events).toBeGreaterThan(500)
+    const second = await runSeed(11)
+    expect(second.traceHash).toBe(first.traceHash)
+    expect(await runSeed(12)).not.toHaveProperty('traceHash', first.traceHash)
+  }, 60_000)
+})
+
+describe('a run with share groups', () => {
+  test('is clean, and its workers do all that they can', async () => {
+    const { failure, counts, faults } = await runSeed(53, { queues: true })
+    expect(failure).toBeUndefined()
+    expect(faults.get('strikeQueue')).toBeGreaterThan(0)
+    const names = ['jobsAccepted', 'jobsReleased', 'jobsRejected', 'deadLetters']
+    expect(names.filter((name) => !(counts.get(name)! > 0))).toEqual([])
+  }, 60_000)
+})
+
+describe('a run with a bucket', () => {
+  test('is clean, and uploads, reads and deletes objects', async () => {
+    const { failure, counts, faults } = await runSeed(4, { tier: true })
+    expect(failure).toBeUndefined()
+    expect(faults.get('bucketFails')).toBeGreaterThan(0)
+    expect(['put', 'get', 'delete'].filter((call) => !counts.has(`bucket ${call} done`))).toEqual([])
+  }, 60_000)
+})
+
+describe('the draw', () => {
+  test('has each kind of trouble in some seeds and leaves it out in most', () => {
+    const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
+    for (const kind of faultKinds) {
+      const having = draws.filter(({ faults }) => faults.has(kind)).length
+      expect([kind, having > 50 && having < 350]).toEqual([kind, true])
+    }
+    const sizes = new Set(draws.map(({ nodeCount }) => nodeCount))
+    expect(sizes).toEqual(new Set([3, 4, 5]))
+  })
+})
+
+describe('docs/testing.md', () => {
+  test('names every kind of fault', () => {
+    const page = readFileSync(new URL('../../../../../docs/testing.md', import.meta.url), 'utf8')
+    expect(faultKinds.filter((kind) => !new RegExp(`\\b${kind}\\b`).test(page))).toEqual([])
+  })
+})

@@ -1,0 +1,171 @@
+// Whole nodes repair a cluster whose internal topics have Kafka's placement, while it looks keys up by masked hashes.
+// test/interop/placement.test.ts does the same with Kafka and the second release, on one node and without faults.
+import { LeaderEpoch, type Random } from '@gregor/base'
+import { partitionFor } from '@gregor/coordinator'
+import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
+import type { RunningNode } from '@gregor/server/node'
+import { afterEach, expect, jest, test } from '@jest/globals'
+import { CoordinatorClient } from '../../../../../test/support/coordinator-client.ts'
+import { MigratedWorkload } from '../../../../../test/support/migrated-workload.ts'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+import { Stage } from '../support/stage.ts'
+
+/** Simulated nodes all run this version. Other definitions of the feature make them behave like the others. */
+const versions = {
+  current: { ...coordinatorVersion },
+  // Kafka's placement, without a level in the metadata.
+  kafka: { ...coordinatorVersion, firstLevel: 1 },
+  // Masked hashes, and no broker says that it can relocate state.
+  second: { ...coordinatorVersion, name: 'unknown.version' }
+}
+afterEach(() => {
+  Object.assign(coordinatorVersion, versions.current)
+  jest.restoreAllMocks()
+})
+
+const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
+/** With 6 partitions, as with 50, most have a partner and two are their own. */
+const settings = {
+  'offsets.topic.num.partitions': 6,
+  'transaction.state.log.num.partitions': 6,
+  'share.coordinator.state.topic.num.partitions': 6
+}
+
+async function start(seed: number): Promise<{ stage: Stage; client: CoordinatorClient }> {
+  Object.assign(coordinatorVersion, versions.kafka)
+  const stage = await Stage.start(settings, 3, { seed })
+  const client = new CoordinatorClient(
+    {
+      brokers: [1, 2, 3],
+      send: (node, api, version, message) => stage.ask(api, message, { node, version }),
+      pause: (ms) => stage.pass(ms)
+    },
+    'events'
+  )
+  return { stage, client }
+}
+
+async function restartAs(stage: Stage, version: keyof typeof versions): Promise<void> {
+  for (const node of stage.cluster.nodes) node.kill()
+  Object.assign(coordinatorVersion, versions[version])
+  for (const node of stage.cluster.nodes) node.boot()
+  await stage.until(() => stage.cluster.allServe)
+}
+
+/** Gives the partitions that broker 1 leads, and so the markers of their coordinators, a much higher epoch. */
+async function raiseEpochs(stage: Stage): Promise<void> {
+  const { image, client } = stage.node(1).controller
+  const changes = image
+    .topicByName(internalTopics.transactionState)!
+    .partitions.filter(({ leader }) => leader === 1)
+    .map((partition) => ({
+      ...partition,
+      isr: partition.isr.map((brokerId) => ({ brokerId, brokerEpoch: image.brokers.get(brokerId)!.epoch })),
+      leaderEpochMin: LeaderEpoch(100)
+    }))
+  let outcomes: unknown
+  void client.alterPartition(changes).then((given) => (outcomes = given))
+  await stage.until(() => outcomes !== undefined)
+  expect(outcomes).toMatchObject(changes.map(() => ({ errorCode: ErrorCode.NONE, leader: 1, leaderEpoch: 100 })))
+}
+
+type Relocation = RunningNode['groups']['relocation']
+const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node().groups.relocation) as Relocation
+
+/** Each crash follows a request that releases state, when some of it is copied and not yet deleted. */
+async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
+  const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
+  const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
+  const { nodes } = stage.cluster
+  for (const node of nodes) node.kill()
+  Object.assign(coordinatorVersion, versions.current)
+  for (let crash = 0; crash < 2; crash++) {
+    for (const node of nodes) node.boot()
+    const before = releaseCount()
+    await stage.until(() => releaseCount() > before)
+    await stage.pass(random.int(3))
+    const victim = random.int(4)
+    for (const node of nodes) if (victim === 0 || node.id === victim) node.kill()
+  }
+  for (const node of nodes) node.boot()
+  await stage.until(() => stage.cluster.allServe)
+}
+
+test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
+  'all state is recovered although brokers crash during the repair, seed %i',
+  async (seed) => {
+    const { stage, client } = await start(seed)
+    await stage.ask(FindCoordinatorApi, { keyType: 1, coordinatorKeys: ['creates the topic'] })
+    await stage.until(() => stage.cluster.atEase())
+    await raiseEpochs(stage)
+    const workload = new MigratedWorkload(client, 3)
+    await workload.runInKafka()
+
+    await restartAs(stage, 'second')
+    expect(await workload.countLostGroups()).toBeGreaterThan(2)
+    await workload.runInSecondRelease()
+
+    await upgradeWithCrashes(stage, seededRandom(seed))
+    await stage.pass(15_000)
+    await workload.runAfterUpgrade()
+    await workload.checkAll()
+    await stage.pass(15_000)
+    expect(await workload.hasNoDuplicates()).toBe(true)
+
+    // The state is where the second release looks for it, so the cluster can go back.
+    expect(finalizedLevel(stage.node().controller.image, coordinatorVersion)).toBe(0)
+    await restartAs(stage, 'second')
+    await workload.checkAll()
+  },
+  120_000
+)
+
+test('a transaction whose producer is gone times out after the repair, and its offsets are discarded', async () => {
+  const { stage, client } = await start(1)
+  await client.createTopic(2)
+  // Kafka and the masked hash disagree about both names.
+  const [id, group] = ['my-group', 'orders-consumer']
+  for (const key of [id, group]) expect(partitionFor(key, 6, 'kafka')).not.toBe(partitionFor(key, 6, 'masked'))
+  await client.commit(group, { 0: 3 })
+  const producer = await client.startProducer(id, 20_000)
+  await client.send(producer, 'never committed')
+  await client.sendOffsets(producer, group, { 0: 5 })
+
+  await restartAs(stage, 'current')
+  await stage.pass(1000)
+  expect(await client.offsetsOf(group)).toEqual({ 0: 3 })
+  expect(await client.committedValues()).toEqual([])
+  await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
+}, 60_000)
+
+test('a transaction that was copied and committed is not aborted by the partition that still has it', async () => {
+  const { stage, client } = await start(1)
+  await client.createTopic(2)
+  const producer = await client.startProducer('my-group', 20_000)
+  await client.send(producer, 'first')
+  const prototype = relocationPrototype(stage)
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its object below.
+  const { serve } = prototype
+  const losingReleases = jest.spyOn(prototype, 'serve').mockImplementation(function (this: Relocation, request) {
+    return serve
+      .call(this, { ...request, releases: [] })
+      .then((response) =>
+        request.releases.length === 0 ? response : { ...response, errorCode: ErrorCode.REQUEST_TIMED_OUT }
+      )
+  })
+
+  await restartAs(stage, 'current')
+  await stage.pass(1000)
+  await client.endTransaction(producer, 'commit')
+  await stage.pass(40_000)
+  expect(await client.listTransactionalIds()).toEqual(['my-group', 'my-group'])
+  // An abort marker would have fenced the producer.
+  await client.send(producer, 'second')
+  await client.endTransaction(producer, 'commit')
+  losingReleases.mockRestore()
+  await stage.pass(15_000)
+  expect(await client.listTransactionalIds()).toEqual(['my-group'])
+  expect(await client.committedValues()).toEqual(['first', 'second'])
+}, 60_000)

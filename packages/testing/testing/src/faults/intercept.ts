@@ -1,0 +1,142 @@
+import {
+  ApiRegistry,
+  CloseConnection,
+  type Handler,
+  type InterceptRequests,
+  type RequestContext
+} from '@gregor/kafka-api'
+import type { MetadataImage } from '@gregor/metadata'
+import { type ApiName, errorInfo } from '@gregor/protocol'
+import type { SimProcess } from '@gregor/simulator/world'
+import type { PlannedFault } from './fault.ts'
+import { divide, join, type Message, topicsInRequest, topicsInResponse } from './topic-lists.ts'
+
+/** A request that may be struck. */
+interface Call {
+  readonly api: ApiName
+  readonly handler: Handler<unknown, unknown>
+  readonly request: Message
+  readonly context: RequestContext
+  readonly image: MetadataImage
+  readonly process: SimProcess
+}
+
+type Response = Message | undefined
+
+/** Puts planned faults, and the silence of a paused process, between the clients of a broker and its handlers. */
+export function interceptWith(faults: readonly PlannedFault[], process: SimProcess): InterceptRequests {
+  return (apis, image) =>
+    new ApiRegistry(
+      Array.from(apis, (served) => {
+        const { api, handler } = served
+        const name = api.name as ApiName
+        const handle = (request: unknown, context: RequestContext): unknown => {
+          const from = { api: name, broker: process.host, clientId: context.clientId }
+          const awaiting = faults.filter((fault) => fault.awaits(from))
+          if (awaiting.length === 0 && !process.frozen) {
+            const answer = handler.handle(request, context)
+            return answer instanceof Promise ? answer.then((response) => whenAwake(process, response)) : answer
+          }
+          const call = { api: name, handler, request: request as Message, context, image, process }
+          return serve(call, awaiting)
+        }
+        return { ...served, handler: { ...handler, handle } }
+      })
+    )
+}
+
+async function serve(call: Call, faults: readonly PlannedFault[]): Promise<Response> {
+  await whenAwake(call.process, undefined)
+  return whenAwake(call.process, await answer(call, faults))
+}
+
+/** A paused process does nothing: neither with a request, nor with an answer that it has. */
+function whenAwake<Value>(process: SimProcess, value: Value): Promise<Value> | Value {
+  if (!process.frozen) return value
+  return new Promise((resolve) => {
+    process.defer(() => resolve(value))
+  })
+}
+
+/** Lets each fault strike in its turn, and the handler serve what is left. */
+async function answer(call: Call, [fault, ...others]: readonly PlannedFault[]): Promise<Response> {
+  if (fault === undefined) return (await call.handler.handle(call.request, call.context)) as Response
+  const next = (request: Message): Promise<Response> => answer({ ...call, request }, others)
+  const responseNames = topicsInResponse(call.api)
+  const isAboutTopics = fault.scope.topic !== undefined || call.api === 'Metadata'
+  if (responseNames !== undefined && isAboutTopics) return strikeResponse(call, fault, next)
+  return strikeRequest(call, fault, next)
+}
+
+type Next = (request: Message) => Promise<Response>
+
+async function strikeRequest(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
+  const { api, request, handler, context } = call
+  const list = fault.scope.topic === undefined ? undefined : topicsInRequest(api)
+  const { selected, others } =
+    list === undefined
+      ? { selected: request, others: undefined }
+      : divide(request, list, { selects: fault.selects, image: call.image })
+  if (selected === undefined || !fault.strike()) return next(request)
+  const { effect } = fault
+  switch (effect.kind) {
+    case 'delay':
+      return later(call, effect.delayMs, await next(request))
+    case 'disconnect':
+      if (effect.served) await next(request)
+      return disconnect()
+    case 'error': {
+      const failure = failureOf(effect.code)
+      const refused = handler.failed!(failure, selected, context) as Message
+      if (others === undefined) return refused
+      // Some responses have one error for everything.
+      if (!Object.values(refused).some((value) => Array.isArray(value) && value.length > 0)) {
+        return handler.failed!(failure, request, context) as Message
+      }
+      const served = await next(others)
+      return served && join(served, refused)
+    }
+  }
+}
+
+/** For requests that may mean more topics than they name. They change nothing. */
+async function strikeResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
+  const { api, request, handler, context } = call
+  const list = topicsInResponse(api)!
+  const response = await next(request)
+  if (response === undefined) return undefined
+  const { selected, others } = divide(response, list, { selects: fault.selects, image: call.image })
+  if (selected === undefined || !fault.strike()) return response
+  const { effect } = fault
+  switch (effect.kind) {
+    case 'delay':
+      return later(call, effect.delayMs, response)
+    case 'disconnect':
+      return disconnect()
+    case 'error': {
+      const topics = (selected[list.topics] as readonly Message[]).map(asRequested)
+      const refused = handler.failed!(failureOf(effect.code), { ...request, topics }, context) as Message
+      return join(others ?? { ...response, [list.topics]: [] }, { [list.topics]: refused[list.topics] })
+    }
+  }
+}
+
+/** A topic of a response, as a request names it. */
+function asRequested(topic: Message): Message {
+  const partitions = topic['partitions'] as readonly Message[]
+  return { ...topic, partitions: partitions.map(({ partitionIndex }) => ({ partition: partitionIndex })) }
+}
+
+function failureOf(code: number): { readonly errorCode: number; readonly errorMessage: string } {
+  return { errorCode: code, errorMessage: errorInfo(code).message }
+}
+
+function later(call: Call, delayMs: number, response: Response): Promise<Response> {
+  return new Promise((resolve) => {
+    call.process.after(delayMs, () => resolve(response))
+  })
+}
+
+function disconnect(): never {
+  throw new CloseConnection('met a fault that the test had planned')
+}
