@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import { afterAll } from '@jest/globals'
-import { processesMax } from '@gregor/config'
+import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
@@ -13,7 +13,7 @@ import { portProblem } from '@gregor/server'
 const lowest = 20_000
 const highest = 29_000
 /** Ports that lie as far apart are not in each other's way when several processes of a host count up from them. */
-const blockSize = processesMax
+const blockSize = PROCESSES_MAX
 const triesMax = 10_000
 
 interface Block {

@@ -19,12 +19,12 @@ export class Findings {
   }
 }
 
-const namesMax = 3
+const NAMES_MAX = 3
 
 /** `a, b, c and 7 more` */
 export function someOf(names: readonly (string | number)[]): string {
-  const more = names.length - namesMax
-  return names.slice(0, namesMax).join(', ') + (more > 0 ? ` and ${more} more` : '')
+  const more = names.length - NAMES_MAX
+  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
 }
 
 /** `1 topic`, `2 topics` */

@@ -5,7 +5,7 @@ import type { RecoverOptions } from './recover/command.ts'
 import { version } from './version.ts'
 
 /** The exit code for an invalid command line. */
-const usageExitCode = 2
+const USAGE_EXIT_CODE = 2
 
 /**
  * Runs the `gregor` command with the arguments of `argv` (as in process.argv), and sets the exit code. Each command loads its own
@@ -16,7 +16,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     await gregorProgram().parseAsync([...argv])
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    process.exitCode = error.exitCode === 0 ? 0 : usageExitCode
+    process.exitCode = error.exitCode === 0 ? 0 : USAGE_EXIT_CODE
   }
 }
 

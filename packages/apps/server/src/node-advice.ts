@@ -1,10 +1,10 @@
 import type { Logger } from '@gregor/base'
 
 /** Those before it take more processor time a record: docs/performance.md has the figures. */
-const fastMajor = 24
+const FAST_MAJOR = 24
 
 export function isFastNode(version: string): boolean {
-  return Number.parseInt(version, 10) >= fastMajor
+  return Number.parseInt(version, 10) >= FAST_MAJOR
 }
 
 /** What an older Node costs, and how to change that; undefined for one that is fast. `version` as in process.versions.node. */

@@ -94,20 +94,20 @@ export interface KafkaBroker {
  * Responses about other leaders wait this long, so that a client cannot learn of a leader that is just dying before this broker
  * notices the death.
  */
-const noticeMs = 10
+const NOTICE_MS = 10
 
 /**
  * Connections that may wait to be accepted when `socket.listen.backlog.size` is not set. Kafka's default suits a thread that only
  * accepts. Here a thousand clients may come in one turn of the event loop, and the system drops what does not fit: such a client
  * tries again after 1, 3, 7 and 15 s.
  */
-const backlogByDefault = 4096
+const BACKLOG_BY_DEFAULT = 4096
 
 export function createBroker(options: BrokerOptions): KafkaBroker {
   const { memory } = options
   const { clock, scheduler, metrics, logger } = options.ports
   const log = new LogLimiter(logger, clock)
-  const unreachableBrokers = new UnreachableBrokers({ ...options.ports, self: options.nodeId, noticeMs })
+  const unreachableBrokers = new UnreachableBrokers({ ...options.ports, self: options.nodeId, noticeMs: NOTICE_MS })
   const { values, explicit } = options.config
   const quotas = new ClientQuotas({ ...options.ports, settings: values })
   const auditTopicName = values['gregor.audit.topic']
@@ -139,7 +139,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   const dispatching = { registry: forClients, metrics: requestMetrics, log, clock, scheduler, quotas }
   const dispatcher = new Dispatcher({ ...dispatching, redirects: new ClientRedirects(options.ports) })
   const backlogKey = 'socket.listen.backlog.size'
-  const backlog = explicit.has(backlogKey) ? values[backlogKey] : backlogByDefault
+  const backlog = explicit.has(backlogKey) ? values[backlogKey] : BACKLOG_BY_DEFAULT
   const isSasl = options.listeners.some(({ sasl }) => sasl !== undefined)
   const users = isSasl ? new ScramUsers(options.ports) : undefined
   const secret = values['delegation.token.secret.key']

@@ -3,7 +3,7 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
 /** Tokens are stored as configs of a resource type that Kafka does not have: versions that know nothing of them keep them so. */
-export const tokenResourceType = 1_004
+export const TOKEN_RESOURCE_TYPE = 1_004
 const key = 'token'
 
 /** With a token, a program logs in for its owner (KIP-48). Principals have Kafka's form: type and name. */
@@ -24,21 +24,21 @@ type Configs = Pick<ConfigurationsImage, 'configOverrides' | 'configResources'>
 
 /** Adds or replaces a token. */
 export function tokenRecord({ id, ...token }: DelegationToken): ConfigRecord {
-  return { type: 'config', resourceType: tokenResourceType, resourceName: id, key, value: JSON.stringify(token) }
+  return { type: 'config', resourceType: TOKEN_RESOURCE_TYPE, resourceName: id, key, value: JSON.stringify(token) }
 }
 
 export function removeTokenRecord(id: string): ConfigRecord {
-  return { type: 'config', resourceType: tokenResourceType, resourceName: id, key, value: undefined }
+  return { type: 'config', resourceType: TOKEN_RESOURCE_TYPE, resourceName: id, key, value: undefined }
 }
 
 export function delegationToken(image: Pick<Configs, 'configOverrides'>, id: string): DelegationToken | undefined {
-  const text = image.configOverrides(tokenResourceType, id).get(key)
+  const text = image.configOverrides(TOKEN_RESOURCE_TYPE, id).get(key)
   return text === undefined ? undefined : { id, ...(JSON.parse(text) as Omit<DelegationToken, 'id'>) }
 }
 
 export function delegationTokens(image: Configs): DelegationToken[] {
   return [...image.configResources()].flatMap(({ type, name }) =>
-    type === tokenResourceType ? (delegationToken(image, name) ?? []) : []
+    type === TOKEN_RESOURCE_TYPE ? (delegationToken(image, name) ?? []) : []
   )
 }
 

@@ -112,12 +112,12 @@ export function levelsOf(supported: string | undefined, { name, minLevel: least,
  * Levels that were set are stored as configs of a resource type that Kafka does not have: versions that know nothing of levels
  * keep them so.
  */
-const resourceType = 1_000
+const RESOURCE_TYPE = 1_000
 const key = 'version'
 
 /** The level that is in force. */
 export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { name, firstLevel }: Feature): number {
-  return Number(image.configOverrides(resourceType, name).get(key) ?? firstLevel)
+  return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
 /** A feature whose level in force this version does not support, as `name level`: a later version has raised it. */
@@ -127,7 +127,7 @@ export function unsupportedFeature(image: ConfigurationsImage): string | undefin
     if (level < feature.minLevel || level > feature.maxLevel) return `${feature.name} ${level}`
   }
   for (const { type, name, values } of image.configResources()) {
-    const unknown = type === resourceType && features.every((feature) => feature.name !== name)
+    const unknown = type === RESOURCE_TYPE && features.every((feature) => feature.name !== name)
     if (unknown && Number(values.get(key)) > 0) return `${name} ${values.get(key)}`
   }
   return undefined
@@ -136,5 +136,5 @@ export function unsupportedFeature(image: ConfigurationsImage): string | undefin
 /** Puts a level in force. */
 export function featureRecord({ name, firstLevel }: Feature, level: number): ConfigRecord {
   const value = level === firstLevel ? undefined : String(level)
-  return { type: 'config', resourceType, resourceName: name, key, value }
+  return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: name, key, value }
 }

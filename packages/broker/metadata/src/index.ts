@@ -7,7 +7,7 @@ export { hostOf } from './host-of.ts'
 export { MetadataStore } from './image/metadata-store.ts'
 export { partitionRecord } from './image/image-records.ts'
 export { decodeMetadataBatch, encodeMetadataBatch } from './record-codec.ts'
-export { collisionKey, isInternalTopic, internalTopics, topicNameLengthMax, topicNameProblem } from './topic-name.ts'
+export { collisionKey, isInternalTopic, internalTopics, TOPIC_NAME_LENGTH_MAX, topicNameProblem } from './topic-name.ts'
 export {
   addingReplicas,
   type Reassignment,
@@ -43,13 +43,13 @@ export {
   tokenByHmac,
   tokenHmac,
   tokenRecord,
-  tokenResourceType
+  TOKEN_RESOURCE_TYPE
 } from './delegation-tokens.ts'
 export {
   scramCredential,
   scramCredentialRecord,
   scramMechanismsOf,
-  scramResourceType,
+  SCRAM_RESOURCE_TYPE,
   scramSecret,
   scramSecretRecord,
   scramUsers

@@ -6,7 +6,7 @@ import type { ConfigRecord } from './records.ts'
  * The last `gregor recover-quorum`, stored as configs of a resource type that earlier versions keep without reading it. One key has
  * the index of the recovered snapshot, one exists until the replicas have been compared, and the others are the ids of brokers.
  */
-export const recoveryResourceType = 1_020
+export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const
 
 /** What the recovery found on a broker's disk, or 'checked' once the broker has applied the recovered metadata. */
@@ -14,10 +14,10 @@ type BrokerState = 'surviving' | 'empty' | 'checked'
 
 type Image = Pick<ConfigurationsImage, 'configOverrides'>
 
-const valuesOf = (image: Image): ReadonlyMap<string, string> => image.configOverrides(recoveryResourceType, '')
+const valuesOf = (image: Image): ReadonlyMap<string, string> => image.configOverrides(RECOVERY_RESOURCE_TYPE, '')
 
 function record(key: string, value: string | undefined): ConfigRecord {
-  return { type: 'config', resourceType: recoveryResourceType, resourceName: '', key, value }
+  return { type: 'config', resourceType: RECOVERY_RESOURCE_TYPE, resourceName: '', key, value }
 }
 
 /** The records that note a recovery in place of the previous one. */

@@ -59,12 +59,12 @@ export function requiredReplicas(
  * Moves are stored as configs of a resource type that Kafka does not have: versions that know nothing of moves keep them so, while
  * the brokers of a cluster are upgraded one after the other.
  */
-export const reassignmentResourceType = 1_005
+export const REASSIGNMENT_RESOURCE_TYPE = 1_005
 const key = 'replicas'
 
 export function reassignmentToWire({ topicId, partition, reassignment }: ReassignmentRecord): ConfigRecordInput {
   const value = reassignment && `${reassignment.original.join()} ${reassignment.target.join()}`
-  return { resourceType: reassignmentResourceType, resourceName: `${topicId} ${partition}`, key, value }
+  return { resourceType: REASSIGNMENT_RESOURCE_TYPE, resourceName: `${topicId} ${partition}`, key, value }
 }
 
 export function reassignmentFromWire(resourceName: string, value: string | undefined): ReassignmentRecord {

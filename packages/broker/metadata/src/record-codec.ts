@@ -20,7 +20,7 @@ import {
   type RegisterBrokerRecordInput
 } from '@gregor/rpc'
 import { type Acl, aclOfText, aclText } from './acls/acl.ts'
-import { reassignmentFromWire, reassignmentResourceType, reassignmentToWire } from './reassignment.ts'
+import { reassignmentFromWire, REASSIGNMENT_RESOURCE_TYPE, reassignmentToWire } from './reassignment.ts'
 import type { BrokerFencingRecord, MetadataRecord, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import type { BrokerRegistration } from './types.ts'
 
@@ -73,16 +73,16 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
  * ACLs are stored as configs of a resource type that Kafka does not have: versions that know nothing of ACLs keep them so, while
  * the brokers of a cluster are upgraded one after the other.
  */
-const aclResourceType = 1_001
+const ACL_RESOURCE_TYPE = 1_001
 const aclKey = 'acl'
 
 function aclToWire(acl: Acl, value: string | undefined): ConfigRecordInput {
-  return { resourceType: aclResourceType, resourceName: aclText(acl), key: aclKey, value }
+  return { resourceType: ACL_RESOURCE_TYPE, resourceName: aclText(acl), key: aclKey, value }
 }
 
 function configFromWire(record: WireConfig): MetadataRecord {
-  if (record.resourceType === reassignmentResourceType) return reassignmentFromWire(record.resourceName, record.value)
-  if (record.resourceType !== aclResourceType) return { type: 'config', ...record }
+  if (record.resourceType === REASSIGNMENT_RESOURCE_TYPE) return reassignmentFromWire(record.resourceName, record.value)
+  if (record.resourceType !== ACL_RESOURCE_TYPE) return { type: 'config', ...record }
   return { type: record.value === undefined ? 'removeAcl' : 'acl', acl: aclOfText(record.resourceName) }
 }
 

@@ -6,7 +6,7 @@ import type { ConfigRecord } from './records.ts'
  * Credentials are stored as configs of a resource type that Kafka does not have, one for each user, with mechanisms as keys:
  * versions that know nothing of credentials keep them so. The values have the form that Kafka had in ZooKeeper (KIP-84).
  */
-export const scramResourceType = 1_002
+export const SCRAM_RESOURCE_TYPE = 1_002
 
 /** The name of no user: its config is the secret of the cluster. */
 const nobody = ''
@@ -27,7 +27,7 @@ export function scramCredentialRecord(
   credential: StoredScramCredential | undefined
 ): ConfigRecord {
   const value = credential === undefined ? undefined : format(credential)
-  return { type: 'config', resourceType: scramResourceType, resourceName: user, key: mechanism, value }
+  return { type: 'config', resourceType: SCRAM_RESOURCE_TYPE, resourceName: user, key: mechanism, value }
 }
 
 export function scramCredential(
@@ -36,33 +36,33 @@ export function scramCredential(
   mechanism: ScramMechanism
 ): StoredScramCredential | undefined {
   if (user === nobody) return undefined
-  const text = image.configOverrides(scramResourceType, user).get(mechanism)
+  const text = image.configOverrides(SCRAM_RESOURCE_TYPE, user).get(mechanism)
   return text === undefined ? undefined : parse(text)
 }
 
 /** The mechanisms for which a user has credentials. */
 export function scramMechanismsOf(image: Pick<ConfigurationsImage, 'configOverrides'>, user: string): ScramMechanism[] {
   if (user === nobody) return []
-  const known = image.configOverrides(scramResourceType, user)
+  const known = image.configOverrides(SCRAM_RESOURCE_TYPE, user)
   return scramMechanismNames.filter((mechanism) => known.has(mechanism))
 }
 
 /** Everybody who has credentials. */
 export function scramUsers(image: Pick<ConfigurationsImage, 'configResources'>): string[] {
   return [...image.configResources()]
-    .filter(({ type, name }) => type === scramResourceType && name !== nobody)
+    .filter(({ type, name }) => type === SCRAM_RESOURCE_TYPE && name !== nobody)
     .map(({ name }) => name)
 }
 
 /** Random bytes from which all brokers derive the same salt for a user that does not exist. Undefined before the first user. */
 export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>): Buffer | undefined {
-  const text = image.configOverrides(scramResourceType, nobody).get(secretKey)
+  const text = image.configOverrides(SCRAM_RESOURCE_TYPE, nobody).get(secretKey)
   return text === undefined ? undefined : Buffer.from(text, 'base64')
 }
 
 export function scramSecretRecord(secret: Uint8Array): ConfigRecord {
   const value = Buffer.from(secret).toString('base64')
-  return { type: 'config', resourceType: scramResourceType, resourceName: nobody, key: secretKey, value }
+  return { type: 'config', resourceType: SCRAM_RESOURCE_TYPE, resourceName: nobody, key: secretKey, value }
 }
 
 function format({ salt, storedKey, serverKey, iterations, accountId }: StoredScramCredential): string {

@@ -1,5 +1,5 @@
 /** Kafka's limit for the length of a topic name: the folder `name-partition` must be a valid file name. */
-export const topicNameLengthMax = 249
+export const TOPIC_NAME_LENGTH_MAX = 249
 
 /** Internal topics: clients may read them, and coordinators write them. */
 export const internalTopics = {
@@ -19,8 +19,8 @@ export function isInternalTopic(name: string): boolean {
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`
-  if (name.length > topicNameLengthMax) {
-    return `A topic name has at most ${topicNameLengthMax} characters, this one has ${name.length}`
+  if (name.length > TOPIC_NAME_LENGTH_MAX) {
+    return `A topic name has at most ${TOPIC_NAME_LENGTH_MAX} characters, this one has ${name.length}`
   }
   if (!/^[a-zA-Z0-9._-]+$/.test(name)) {
     return `Topic name ${JSON.stringify(name)} has characters other than letters, digits, ".", "_" and "-"`

@@ -1,19 +1,19 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 
 /** Live peers send something at least this often: heartbeats every 200 ms, which may wait for the next batch of timers. */
-const usualGapMs = 300
+const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
-const doublingDelayMs = 25
+const DOUBLING_DELAY_MS = 25
 /** The number of timers in that average: a process that was stopped once forgets it within seconds. */
-const delaysAveraged = 20
+const DELAYS_AVERAGED = 20
 /** The upper limit, however late everything is. */
-const slownessMax = 10
+const SLOWNESS_MAX = 10
 /** The longest gap is remembered for this time to twice this time. */
-const memoryMs = 30_000
+const MEMORY_MS = 30_000
 /** A longer silence is that of a stopped process, and says nothing about how slow the peer is. */
-const gapMsMax = 10_000
+const GAP_MS_MAX = 10_000
 /** A gap of this length is taken for an outage, unless it begins within this time after another gap. */
-const outageMs = 3_000
+const OUTAGE_MS = 3_000
 
 /**
  * Tells how slow peers are, so that a slow peer is not taken for a dead one: timeouts for signs of life are multiplied by
@@ -35,7 +35,7 @@ export class FailureDetector {
     const gap = silentSinceMs === undefined ? gapMs : nowMs - silentSinceMs
     if (silentSinceMs !== undefined) known.silentSinceMs.delete(channel)
     known.heardMs = nowMs
-    if (gap > usualGapMs && gap < gapMsMax) known.gaps.note(gap, nowMs)
+    if (gap > USUAL_GAP_MS && gap < GAP_MS_MAX) known.gaps.note(gap, nowMs)
   }
 
   /** The peer answered a message of this node: it is alive and reachable. */
@@ -64,19 +64,19 @@ export class FailureDetector {
 
   /** A timer of this process fired this late. */
   delayed(delayMs: number): void {
-    const averageMs = this.#delayMs + (Math.min(delayMs, gapMsMax) - this.#delayMs) / delaysAveraged
-    this.#delayMs = Math.min(averageMs, 2 * this.#delayMs + doublingDelayMs)
+    const averageMs = this.#delayMs + (Math.min(delayMs, GAP_MS_MAX) - this.#delayMs) / DELAYS_AVERAGED
+    this.#delayMs = Math.min(averageMs, 2 * this.#delayMs + DOUBLING_DELAY_MS)
   }
 
-  /** How many times longer than usual the peer may be silent: 1 … `slownessMax`. */
+  /** How many times longer than usual the peer may be silent: 1 … `SLOWNESS_MAX`. */
   slowness(peer: BrokerId, nowMs: number): number {
     const gapMs = this.#peers.get(peer)?.gaps.longest(nowMs) ?? 0
-    return Math.min(Math.max(1 + this.#delayMs / doublingDelayMs, gapMs / usualGapMs), slownessMax)
+    return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
   }
 
   /** Whether there are other peers and all of them are silent since then: the problem is probably on this node. */
   othersAreSilent(peer: BrokerId, sinceMs: number): boolean {
-    const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - gapMsMax)
+    const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - GAP_MS_MAX)
     return others.length > 0 && others.every(([, { heardMs }]) => heardMs <= sinceMs)
   }
 
@@ -108,7 +108,7 @@ function unknownPeer(): Peer {
   }
 }
 
-/** The longest gap in the last `memoryMs` to twice that time. Each counts as at most twice the longest one before it. */
+/** The longest gap in the last `MEMORY_MS` to twice that time. Each counts as at most twice the longest one before it. */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0
@@ -121,8 +121,8 @@ class LongestGap {
     // Each channel to the peer reports the same gap.
     const isNew = nowMs - gapMs / 2 > this.#latest.endMs
     if (isNew) this.#latest = { endMs: nowMs, punctualMs: nowMs - gapMs - this.#latest.endMs, longestMs }
-    const isOutage = gapMs >= outageMs && this.#latest.punctualMs >= outageMs
-    const limitMs = 2 * Math.max(usualGapMs, isOutage ? 0 : this.#latest.longestMs)
+    const isOutage = gapMs >= OUTAGE_MS && this.#latest.punctualMs >= OUTAGE_MS
+    const limitMs = 2 * Math.max(USUAL_GAP_MS, isOutage ? 0 : this.#latest.longestMs)
     this.#now = Math.max(this.#now, Math.min(gapMs, limitMs))
   }
 
@@ -133,8 +133,8 @@ class LongestGap {
 
   #age(nowMs: number): void {
     const ageMs = nowMs - this.#sinceMs
-    if (ageMs < memoryMs) return
-    this.#before = ageMs < 2 * memoryMs ? this.#now : 0
+    if (ageMs < MEMORY_MS) return
+    this.#before = ageMs < 2 * MEMORY_MS ? this.#now : 0
     this.#now = 0
     this.#sinceMs = nowMs
   }

@@ -8,14 +8,14 @@ export interface Greeting {
   readonly clusterId: string
   readonly fromNodeId: number
   readonly incarnationId: string
-  /** `anyNode`: whichever node listens there. */
+  /** `ANY_NODE`: whichever node listens there. */
   readonly toNodeId: number
   readonly features?: string | undefined
   readonly directoryId?: string | undefined
 }
 
 /** Stands for the node at an address whose node id is unknown. */
-export const anyNode = -1
+export const ANY_NODE = -1
 
 /** The text form of a greeting: gRPC metadata. */
 export const greetingHeaders = {
@@ -31,7 +31,7 @@ export const greetingHeaders = {
 export function parseGreeting(header: (name: string) => string | undefined): Greeting | undefined {
   const fromNodeId = parseNodeId(header(greetingHeaders.fromNodeId))
   const to = header(greetingHeaders.toNodeId)
-  const toNodeId = to === String(anyNode) ? anyNode : parseNodeId(to)
+  const toNodeId = to === String(ANY_NODE) ? ANY_NODE : parseNodeId(to)
   const incarnationId = header(greetingHeaders.incarnationId)
   if (fromNodeId === undefined || toNodeId === undefined || incarnationId === undefined) return undefined
   const [clusterId = '', features] = [header(greetingHeaders.clusterId), header(greetingHeaders.features)]
@@ -57,7 +57,7 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
         `correct controller.quorum.voters, or empty the log.dirs of the node that should change its cluster`
     )
   }
-  if (toNodeId !== self.nodeId && toNodeId !== anyNode) {
+  if (toNodeId !== self.nodeId && toNodeId !== ANY_NODE) {
     return err(
       `node ${fromNodeId} looks for node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
         `unless DNS is about to catch up, correct that node's address in controller.quorum.voters or its advertised listener`

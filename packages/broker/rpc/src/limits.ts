@@ -21,12 +21,12 @@ export interface PeerLimits {
   readonly streamsPerConnectionMax: number
 }
 
-const mebibyte = 1024 * 1024
+const MEBIBYTE = 1024 * 1024
 
 export const defaultPeerLimits: PeerLimits = {
-  messageBytesMax: 64 * mebibyte,
-  sendWindowBytes: 8 * mebibyte,
-  receiveWindowBytes: 8 * mebibyte,
+  messageBytesMax: 64 * MEBIBYTE,
+  sendWindowBytes: 8 * MEBIBYTE,
+  receiveWindowBytes: 8 * MEBIBYTE,
   connectTimeoutMs: 2_000,
   keepaliveTimeMs: 4_000,
   keepaliveTimeoutMs: 10_000,

@@ -13,7 +13,7 @@ export async function explainBalance(session: Session): Promise<Report> {
   return { json: { ...report, moving }, text: balanceText(report, moving) }
 }
 
-const linesMax = 20
+const LINES_MAX = 20
 
 /** Whether the cluster is balanced, what moves, why nothing does, and what would move next. */
 export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
@@ -49,11 +49,11 @@ export function balanceHeadline({ state, reason, moves, stuck }: BalanceReport, 
 
 function listed(title: string, lines: readonly string[]): string[] {
   if (lines.length === 0) return []
-  const more = lines.length - linesMax
+  const more = lines.length - LINES_MAX
   return [
     '',
     title,
-    ...lines.slice(0, linesMax).map((line) => `- ${line}`),
+    ...lines.slice(0, LINES_MAX).map((line) => `- ${line}`),
     ...(more > 0 ? [`- and ${more} more`] : [])
   ]
 }

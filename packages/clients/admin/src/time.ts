@@ -16,12 +16,12 @@ export function parseTime(text: string): number {
 }
 
 /** In 1973. A smaller number is far more likely an offset, or seconds since 1970, than the time of a record. */
-export const earliestPlausibleMs = 1e11
+export const EARLIEST_PLAUSIBLE_MS = 1e11
 
 /** Parses a time at which to look for records. A mistaken offset would silently select the beginning of the log. */
 export function parseSearchTime(text: string): number {
   const time = parseTime(text)
-  if (!/^\d+$/.test(text) || time === 0 || time >= earliestPlausibleMs) return time
+  if (!/^\d+$/.test(text) || time === 0 || time >= EARLIEST_PLAUSIBLE_MS) return time
   throw usageError(
     `${text} looks like an offset or like seconds, but a time is expected: ISO 8601, as in 2026-11-21T12:00:00Z, or milliseconds since 1970`
   )

@@ -21,7 +21,7 @@ interface Batch {
 }
 
 /** Larger than any marker. */
-const markerBytesMax = 1 << 20
+const MARKER_BYTES_MAX = 1 << 20
 
 /**
  * Tells for each batch of a fetched partition, in their order, whether it belongs to an aborted transaction. `aborted` is the
@@ -43,7 +43,7 @@ export function createAbortedFilter(bytes: Buffer, aborted: readonly AbortedTran
 }
 
 function isAbort(bytes: Buffer, position: number): boolean {
-  for (const { key } of recordsOf(bytes, { at: position, decompressedBytesMax: markerBytesMax })) {
+  for (const { key } of recordsOf(bytes, { at: position, decompressedBytesMax: MARKER_BYTES_MAX })) {
     return controlRecordTypeOf(key) === ControlRecordType.ABORT
   }
   return false

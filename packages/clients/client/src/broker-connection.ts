@@ -21,18 +21,18 @@ export interface Wire {
 }
 
 /** Kafka brokers since 2.4 support this version of ApiVersions; an older one answers with an error in version 0. */
-const apiVersionsVersion = 3
+const API_VERSIONS_VERSION = 3
 
 /** Asks a broker what it supports. */
 export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
   const { clientId } = wire
   const message = { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
   const frame = await wire.exchange((correlationId) =>
-    encodeRequest(ApiVersionsApi, { correlationId, clientId, version: apiVersionsVersion, message })
+    encodeRequest(ApiVersionsApi, { correlationId, clientId, version: API_VERSIONS_VERSION, message })
   )
   // In every version the error code follows the correlation id.
   const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
-  const answer = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : apiVersionsVersion))
+  const answer = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : API_VERSIONS_VERSION))
   if (!unsupported) checked(answer.errorCode, addressText(address))
   return answer
 }

@@ -14,7 +14,7 @@ export interface BrokerEndpoint extends Address {
 }
 
 /** The type of key for a group in FindCoordinator. */
-const groupKey = 0
+const GROUP_KEY = 0
 
 /** A cluster with one connection to each broker, opened when it is first needed. */
 export class Cluster {
@@ -146,7 +146,7 @@ export class Cluster {
       const connection = await this.any()
       const answer = await connection.request(
         FindCoordinatorApi,
-        { keyType: groupKey, coordinatorKeys: [group] },
+        { keyType: GROUP_KEY, coordinatorKeys: [group] },
         { min: 4 }
       )
       const found = answer.coordinators[0]

@@ -4,11 +4,11 @@ import { CommandError } from './errors.ts'
 import type { ClientContext } from './context.ts'
 import type { Connection } from './connection.ts'
 
-export const retryPauseMs = 250
+export const RETRY_PAUSE_MS = 250
 /** How long the coordinator may be unavailable. */
-export const coordinatorPatienceMs = 30_000
+export const COORDINATOR_PATIENCE_MS = 30_000
 /** Shorter interruptions are not reported. */
-const quietMs = 1000
+const QUIET_MS = 1000
 
 /** The API that a member needs, and what is said of a broker without it. */
 interface Need {
@@ -58,9 +58,9 @@ export class CoordinatorLink {
     this.forget()
     this.#trouble ??= { sinceMs: nowMs, told: false }
     const lastedMs = nowMs - this.#trouble.sinceMs
-    if (lastedMs > coordinatorPatienceMs && !waitsForEver)
+    if (lastedMs > COORDINATOR_PATIENCE_MS && !waitsForEver)
       throw new CommandError(`group ${this.#group} has no available coordinator: ${why}`)
-    if (lastedMs > quietMs && !this.#trouble.told) {
+    if (lastedMs > QUIET_MS && !this.#trouble.told) {
       this.#trouble.told = true
       this.#session.remark(`group ${this.#group}: the coordinator does not answer (${why}); retrying`)
     }

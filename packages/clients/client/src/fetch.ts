@@ -15,9 +15,9 @@ import type { Connection } from './connection.ts'
 import type { TopicPartition } from './partitions.ts'
 
 /** The newest version with topic names; later ones have ids. */
-const fetchByNameMax = 12
+const FETCH_BY_NAME_MAX = 12
 /** Larger than any valid batch. */
-export const decompressedBytesMax = 512 << 20
+export const DECOMPRESSED_BYTES_MAX = 512 << 20
 
 export interface FetchPosition extends TopicPartition {
   readonly offset: number
@@ -65,7 +65,7 @@ export async function fetchRecords(
         }))
       }))
     },
-    { max: fetchByNameMax, extraMs: waitMs }
+    { max: FETCH_BY_NAME_MAX, extraMs: waitMs }
   )
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
   return responses.flatMap(({ topic, partitions }) =>
@@ -101,7 +101,7 @@ export class FetchedRecords implements Iterable<KafkaRecord> {
 
   *[Symbol.iterator](): Generator<KafkaRecord> {
     for (const { position: at } of this.batches)
-      for (const record of recordsOf(this.bytes, { at, decompressedBytesMax }))
+      for (const record of recordsOf(this.bytes, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }))
         if (record.offset >= this.fromOffset) yield record
   }
 }

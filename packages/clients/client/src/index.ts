@@ -11,7 +11,7 @@ export { failureText, type Fetched, PartitionReader } from './consumer/reader.ts
 export type { ClientContext } from './context.ts'
 export { CommandError, ExitCode, LongLineError, usageError } from './errors.ts'
 export {
-  decompressedBytesMax,
+  DECOMPRESSED_BYTES_MAX,
   type FetchedPartition,
   FetchedRecords,
   type FetchPosition,

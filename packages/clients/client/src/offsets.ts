@@ -10,7 +10,7 @@ import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
 export const logPlace = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const
 
 /** The replica id of a consumer. */
-const consumerReplicaId = -1
+const CONSUMER_REPLICA_ID = -1
 
 export interface OffsetAnswer {
   /** -1: no record has this timestamp or a later one. */
@@ -60,7 +60,7 @@ async function listOffsetsAt(
   { timestamp, readCommitted = false }: { readonly timestamp: number; readonly readCommitted?: boolean }
 ): Promise<[string, OffsetAnswer][]> {
   const { topics } = await leader.request(ListOffsetsApi, {
-    replicaId: consumerReplicaId,
+    replicaId: CONSUMER_REPLICA_ID,
     isolationLevel: readCommitted ? 1 : 0,
     timeoutMs: 5000,
     topics: byTopic(partitions).map(({ name, items }) => ({

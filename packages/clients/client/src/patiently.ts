@@ -1,14 +1,14 @@
 import { CommandError } from './errors.ts'
 import type { ClientContext } from './context.ts'
 import { isTemporary } from './checked.ts'
-import { coordinatorPatienceMs, retryPauseMs } from './coordinator-link.ts'
+import { COORDINATOR_PATIENCE_MS, RETRY_PAUSE_MS } from './coordinator-link.ts'
 
 /** Repeats requests while a coordinator or a leader is not ready, as in a cluster whose internal topics are just being made. */
 export async function patiently<Answer>(
   { clock, pause, stopping }: Pick<ClientContext, 'clock' | 'pause' | 'stopping'>,
   ask: () => Promise<Answer>
 ): Promise<Answer> {
-  const endMs = clock.monotonicMs() + coordinatorPatienceMs
+  const endMs = clock.monotonicMs() + COORDINATOR_PATIENCE_MS
   for (;;) {
     try {
       return await ask()
@@ -17,6 +17,6 @@ export async function patiently<Answer>(
       const passes = error instanceof CommandError && error.errorCode !== undefined && isTemporary(error)
       if (!passes || stopping.aborted || clock.monotonicMs() > endMs) throw error
     }
-    await pause(retryPauseMs)
+    await pause(RETRY_PAUSE_MS)
   }
 }

@@ -1,7 +1,7 @@
 import { HttpError, type HttpRequest } from '@gregor/http'
 
 /** Kafka's strings have a length of 16 bits. */
-const textBytesMax = 32_767
+const TEXT_BYTES_MAX = 32_767
 
 /** The fields of a JSON object that a client sent. Each getter fails with 400 when its field is not as expected. */
 export class Fields {
@@ -25,7 +25,7 @@ export class Fields {
     return this.#values[name] != null
   }
 
-  text(name: string, bytesMax = textBytesMax): string {
+  text(name: string, bytesMax = TEXT_BYTES_MAX): string {
     const value = this.#values[name]
     if (typeof value !== 'string' || value === '') throw expected(name, 'a text that is not empty')
     if (Buffer.byteLength(value) > bytesMax) throw expected(name, `at most ${bytesMax} bytes long`)

@@ -12,9 +12,9 @@ export interface ServerEvent {
 export type SendEvents = (events: ServerEvent | readonly ServerEvent[]) => Promise<void>
 
 /** Proxies close connections that are silent for long. */
-const commentEveryMs = 15_000
+const COMMENT_EVERY_MS = 15_000
 /** Readers of a node that stops come back at different times within this. */
-const returnWithinMs = 3000
+const RETURN_WITHIN_MS = 3000
 
 /**
  * Server-sent events. `produce` must return when the request's `signal` aborts. What it throws becomes the event `error`. When
@@ -28,9 +28,9 @@ export function eventStream(
     const send: SendEvents = (events) => write([events].flat().map(eventText).join(''))
     const comment = (): void => {
       void write(':\n\n')
-      timer = node.scheduler.after(commentEveryMs, comment)
+      timer = node.scheduler.after(COMMENT_EVERY_MS, comment)
     }
-    let timer = node.scheduler.after(commentEveryMs, comment)
+    let timer = node.scheduler.after(COMMENT_EVERY_MS, comment)
     try {
       await produce(send)
     } catch (error) {
@@ -40,7 +40,7 @@ export function eventStream(
     }
     if (!node.stopping.aborted) return
     const data = JSON.stringify({ message: `Broker ${node.nodeId} stops. Connect again, to any broker.` })
-    await write(`retry: ${500 + node.random.int(returnWithinMs)}\n${eventText({ event: 'bye', data })}`)
+    await write(`retry: ${500 + node.random.int(RETURN_WITHIN_MS)}\n${eventText({ event: 'bye', data })}`)
   })
 }
 

@@ -7,7 +7,7 @@ import { possibleTwins, type Proposal } from './core/registering.ts'
 import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
-import { FingerprintIndex, schemasAtOnce } from './fingerprint-index.ts'
+import { FingerprintIndex, SCHEMAS_AT_ONCE } from './fingerprint-index.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
@@ -133,7 +133,7 @@ export function valueOf<Value>(outcome: Outcome<Value>): Value {
 }
 
 function slices<Item>(items: readonly Item[]): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / schemasAtOnce) }, (_, at) =>
-    items.slice(at * schemasAtOnce, (at + 1) * schemasAtOnce)
+  return Array.from({ length: Math.ceil(items.length / SCHEMAS_AT_ONCE) }, (_, at) =>
+    items.slice(at * SCHEMAS_AT_ONCE, (at + 1) * SCHEMAS_AT_ONCE)
   )
 }

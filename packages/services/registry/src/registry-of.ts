@@ -4,12 +4,12 @@ import { Registry } from './registry.ts'
 import { BrokerLog } from './store/broker-log.ts'
 
 /** Of `gregor.memory.max.bytes`. */
-const memoryShare = 1 / 4
+const MEMORY_SHARE = 1 / 4
 
 const registryPart: Part<Registry> = {
   open(node) {
     const { nodeId, clock, scheduler, stopping, logger } = node
-    const bytesMax = node.config.values['gregor.memory.max.bytes'] * memoryShare
+    const bytesMax = node.config.values['gregor.memory.max.bytes'] * MEMORY_SHARE
     return new Registry(
       { nodeId, clock, scheduler, stopping, logger, bytesMax, log: new BrokerLog(node) },
       new SchemaProcess()

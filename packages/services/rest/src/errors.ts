@@ -42,11 +42,11 @@ export const faultCodes = {
 } as const
 
 /** Sent with 503, where Confluent has 500: balancers and `curl --retry` then wait and try again. */
-const worthRetryCode = 50003
+const WORTH_RETRY_CODE = 50003
 
 export function refusal(code: RestCode, message: string): HttpError {
   const status = code < 1000 ? code : Math.floor(code / 100)
-  return new HttpError(status, message, { code: status === 503 ? worthRetryCode : code })
+  return new HttpError(status, message, { code: status === 503 ? WORTH_RETRY_CODE : code })
 }
 
 /** What the client is told of a failure, with Confluent's code. Anything but a refusal is a bug, and is thrown again. */

@@ -1,8 +1,8 @@
 import type { Clock, Scheduler } from './ports.ts'
 
 /** Other work waits at most this long for a turn, unless a single item takes longer. */
-const turnMs = 4
-const itemsPerTurnMax = 32
+const TURN_MS = 4
+const ITEMS_PER_TURN_MAX = 32
 
 /**
  * Spreads work on many items over turns of the event loop, so that records and heartbeats need not wait for all of it. The first
@@ -14,7 +14,7 @@ export class InTurns<Item> {
   readonly #work: (item: Item) => void
   readonly #onIdle: () => void
   readonly #waiting = new Set<Item>()
-  #left = itemsPerTurnMax
+  #left = ITEMS_PER_TURN_MAX
   #endMs = 0
   #planned = false
 
@@ -55,8 +55,8 @@ export class InTurns<Item> {
   /** The next turn is planned as soon as there is work in this one, which may cause more. */
   #beginTurn(): void {
     this.#planned = true
-    this.#left = itemsPerTurnMax
-    this.#endMs = this.#clock.monotonicMs() + turnMs
+    this.#left = ITEMS_PER_TURN_MAX
+    this.#endMs = this.#clock.monotonicMs() + TURN_MS
     this.#scheduler.defer(() => this.#turn())
   }
 

@@ -64,7 +64,7 @@ function decimal(raw: string): number | undefined {
   return Number.isFinite(value) ? value : undefined
 }
 
-const int64Max = 2n ** 63n - 1n
+const INT64_MAX = 2n ** 63n - 1n
 /** More digits than any allowed number, including leading zeros. */
 const wholeNumberText = /^[+-]?\d{1,40}$/
 
@@ -74,7 +74,7 @@ function wholeNumber(raw: string): number | undefined {
   const value = Number(raw)
   if (Number.isSafeInteger(value)) return value
   const exact = BigInt(raw)
-  return exact <= int64Max && exact >= -int64Max - 1n ? value : undefined
+  return exact <= INT64_MAX && exact >= -INT64_MAX - 1n ? value : undefined
 }
 
 /** The allowed values of a key, in words: "a whole number from 1 to 10", "true or false", "one of: a, b". */

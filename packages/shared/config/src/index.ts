@@ -9,7 +9,7 @@ export {
   type BrokerKeyName
 } from './keys/broker-keys.ts'
 export { formerAuthorizers, standardAuthorizer } from './keys/broker/authorizer-keys.ts'
-export { processesMax } from './keys/broker/node-keys.ts'
+export { PROCESSES_MAX } from './keys/broker/node-keys.ts'
 export { rackAwareSelector } from './keys/broker/replication-keys.ts'
 export type { groupKeys } from './keys/broker/group-keys.ts'
 export type { transactionKeys } from './keys/broker/transaction-keys.ts'

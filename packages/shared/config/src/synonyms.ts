@@ -4,18 +4,18 @@ export interface Synonym {
   readonly unitMs?: number
 }
 
-const hour = 3_600_000
-const minute = 60_000
+const HOUR = 3_600_000
+const MINUTE = 60_000
 
 /** Broker keys that say the same in other units, what counts first (Kafka's `log.retention.ms` before `.minutes` before `.hours`). */
 const chains: readonly (readonly Synonym[])[] = [
   [
     { name: 'log.retention.ms' },
-    { name: 'log.retention.minutes', unitMs: minute },
-    { name: 'log.retention.hours', unitMs: hour }
+    { name: 'log.retention.minutes', unitMs: MINUTE },
+    { name: 'log.retention.hours', unitMs: HOUR }
   ],
-  [{ name: 'log.roll.ms' }, { name: 'log.roll.hours', unitMs: hour }],
-  [{ name: 'log.roll.jitter.ms' }, { name: 'log.roll.jitter.hours', unitMs: hour }],
+  [{ name: 'log.roll.ms' }, { name: 'log.roll.hours', unitMs: HOUR }],
+  [{ name: 'log.roll.jitter.ms' }, { name: 'log.roll.jitter.hours', unitMs: HOUR }],
   [{ name: 'log.flush.interval.ms' }, { name: 'log.flush.scheduler.interval.ms' }]
 ]
 

@@ -54,12 +54,12 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     preVote: config.preVote ?? true,
     checkQuorum: config.checkQuorum ?? true,
     voting: config.voting ?? true,
-    appendBytesMax: config.appendBytesMax ?? mebibyte,
+    appendBytesMax: config.appendBytesMax ?? MEBIBYTE,
     inflightMessagesMax: config.inflightMessagesMax ?? 256,
-    inflightBytesMax: config.inflightBytesMax ?? 16 * mebibyte,
-    uncommittedBytesMax: config.uncommittedBytesMax ?? 64 * mebibyte,
-    entryBytesMax: config.entryBytesMax ?? 8 * mebibyte,
-    applyingBytesMax: config.applyingBytesMax ?? 16 * mebibyte,
+    inflightBytesMax: config.inflightBytesMax ?? 16 * MEBIBYTE,
+    uncommittedBytesMax: config.uncommittedBytesMax ?? 64 * MEBIBYTE,
+    entryBytesMax: config.entryBytesMax ?? 8 * MEBIBYTE,
+    applyingBytesMax: config.applyingBytesMax ?? 16 * MEBIBYTE,
     pendingReadsMax: config.pendingReadsMax ?? 10_000
   }
   for (const [name, value] of Object.entries(resolved)) {
@@ -77,4 +77,4 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
   return resolved
 }
 
-const mebibyte = 1024 * 1024
+const MEBIBYTE = 1024 * 1024

@@ -5,7 +5,7 @@ import { Unstable } from './unstable.ts'
 import type { Entry, Snapshot } from './types.ts'
 
 /** How many bytes a look through the log reads at a time. */
-const scanBytesMax = 1024 * 1024
+const SCAN_BYTES_MAX = 1024 * 1024
 
 /** An index and the term of the entry there. */
 export interface Position {
@@ -179,7 +179,7 @@ export class RaftLog {
   configEntries(from: number, to: number): readonly Entry[] {
     const found: Entry[] = []
     for (let at = from; at < to;) {
-      const entries = this.slice(at, to, scanBytesMax)
+      const entries = this.slice(at, to, SCAN_BYTES_MAX)
       invariant(entries.length > 0, 'the storage view shows no entries where there are some', { from: at, to })
       for (const entry of entries) if (entry.kind === 'config') found.push(entry)
       at += entries.length

@@ -1,9 +1,9 @@
 /** What an entry costs besides its data in all limits on bytes, so that many empty entries are bounded too. */
-const entryOverheadBytes = 16
+const ENTRY_OVERHEAD_BYTES = 16
 
 /** The bytes that an entry counts for. */
 export function entryBytes(entry: { readonly data: Uint8Array }): number {
-  return entry.data.byteLength + entryOverheadBytes
+  return entry.data.byteLength + ENTRY_OVERHEAD_BYTES
 }
 
 /** The bytes that entries count for. */

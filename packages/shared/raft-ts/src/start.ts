@@ -8,7 +8,7 @@ import { restartElectionTimer } from './roles.ts'
 import { type ConfState, noNode } from './types.ts'
 
 /** Reads drawn tokens start below this, so that those of two lives of a process hardly meet. */
-const readTokenStartBelow = 2 ** 31
+const READ_TOKEN_START_BELOW = 2 ** 31
 
 /** The state of a member that starts as a follower of nobody, with what its log storage holds. */
 export function startCore(config: ResolvedConfig, { log: storage, applied }: RaftConfig): Core {
@@ -36,7 +36,7 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
     electionTimeout: 0,
     patience: 1,
     forwardedReads: new Map(),
-    nextReadToken: config.random(readTokenStartBelow),
+    nextReadToken: config.random(READ_TOKEN_START_BELOW),
     messages: [],
     messagesAfterPersist: [],
     readStates: [],

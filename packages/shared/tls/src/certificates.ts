@@ -102,19 +102,19 @@ async function inStore<Value>(place: string, read: () => Promise<Value>): Promis
   }
 }
 
-const jksMagic = 0xfeedfeed
-const jceksMagic = 0xcececece
+const JKS_MAGIC = 0xfeedfeed
+const JCEKS_MAGIC = 0xcececece
 /** A sequence in DER. */
-const sequenceTag = 0x30
+const SEQUENCE_TAG = 0x30
 
 /** Opens a store by its content: users' `ssl.keystore.type` is often wrong, since Java overlooks that, too. */
 async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<StoreContent> {
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
-  if (magic === jksMagic) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)
-  if (magic === jceksMagic) {
+  if (magic === JKS_MAGIC) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)
+  if (magic === JCEKS_MAGIC) {
     throw new StoreError('is in JCEKS: convert it with keytool -importkeystore -deststoretype pkcs12')
   }
-  if (bytes[0] === sequenceTag) return (await import('./pkcs12-store.ts')).readPkcs12Store(bytes, passwords)
+  if (bytes[0] === SEQUENCE_TAG) return (await import('./pkcs12-store.ts')).readPkcs12Store(bytes, passwords)
   const text = bytes.toString()
   if (!text.includes('-----BEGIN ')) throw new StoreError('is no store in PEM, PKCS12 or JKS')
   if (passwords.store !== undefined) {

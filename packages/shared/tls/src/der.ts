@@ -13,13 +13,13 @@ export function derValues(bytes: Buffer): DerValue[] {
   return found
 }
 
-const constructed = 0x20
-const indefiniteLength = 0x80
+const CONSTRUCTED = 0x20
+const INDEFINITE_LENGTH = 0x80
 
 /** The value at the beginning of `bytes`. Key stores may be in BER, where two zeros can end a value in place of a length. */
 export function firstValue(bytes: Buffer): DerValue {
   const tag = bytes.readUInt8(0)
-  if (bytes[1] === indefiniteLength) {
+  if (bytes[1] === INDEFINITE_LENGTH) {
     let end = 2
     while (bytes.readUInt16BE(end) !== 0) end += firstValue(bytes.subarray(end)).whole.length
     return { tag, content: bytes.subarray(2, end), whole: bytes.subarray(0, end + 2) }
@@ -32,7 +32,7 @@ export function firstValue(bytes: Buffer): DerValue {
 
 /** The bytes of an octet string, which BER may split into pieces. */
 export function octetsOf({ tag, content }: DerValue): Buffer {
-  return (tag & constructed) === 0 ? content : Buffer.concat(derValues(content).map(octetsOf))
+  return (tag & CONSTRUCTED) === 0 ? content : Buffer.concat(derValues(content).map(octetsOf))
 }
 
 export const integerOf = ({ content }: DerValue): number => content.readUIntBE(0, content.length)

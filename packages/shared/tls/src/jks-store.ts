@@ -27,7 +27,7 @@ export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreCon
   }
 }
 
-const sha1Bytes = 20
+const SHA1_BYTES = 20
 
 /**
  * Undoes the JDK's key protection: a salt, the key XORed with a chain of SHA-1 hashes, and a checksum. The library would refuse keys
@@ -37,13 +37,13 @@ function decryptKey(protectedKey: Buffer, password: string): Buffer {
   const { content } = derValues(firstValue(protectedKey).content)[1]!
   const secret = Buffer.from(password, 'utf16le').swap16()
   const hashed = (bytes: Buffer): Buffer => hash('sha1', Buffer.concat([secret, bytes]), 'buffer')
-  const key = Buffer.from(content.subarray(sha1Bytes, -sha1Bytes))
-  let stream = content.subarray(0, sha1Bytes)
+  const key = Buffer.from(content.subarray(SHA1_BYTES, -SHA1_BYTES))
+  let stream = content.subarray(0, SHA1_BYTES)
   for (let at = 0; at < key.length; at++) {
-    if (at % sha1Bytes === 0) stream = hashed(stream)
-    key[at]! ^= stream[at % sha1Bytes]!
+    if (at % SHA1_BYTES === 0) stream = hashed(stream)
+    key[at]! ^= stream[at % SHA1_BYTES]!
   }
-  if (!hashed(key).equals(content.subarray(-sha1Bytes)))
+  if (!hashed(key).equals(content.subarray(-SHA1_BYTES)))
     throw new StoreError('cannot be opened: ssl.key.password is wrong')
   return key
 }

@@ -20,8 +20,8 @@ import { subjectName } from './subject-name.ts'
 import { type TlsParameters, tlsParameters } from './tls-parameters.ts'
 import { printable } from './tls-refusal.ts'
 
-const dayMs = 86_400_000
-const retryMs = 300_000
+const DAY_MS = 86_400_000
+const RETRY_MS = 300_000
 
 export type ListenerTlsValues = StoreValues &
   Pick<
@@ -82,7 +82,7 @@ export class ListenerTls {
     this.#loaded = loaded
     this.#refusals = metrics.counter(tlsMetrics.refused, { listener })
     const daysLeft = metrics.gauge(tlsMetrics.daysLeft, { listener })
-    metrics.onScrape(() => daysLeft.set(Math.floor((endMs(this.#loaded.own) - clock.wallMs()) / dayMs)))
+    metrics.onScrape(() => daysLeft.set(Math.floor((endMs(this.#loaded.own) - clock.wallMs()) / DAY_MS)))
   }
 
   get clientAuth(): 'required' | 'requested' | 'none' {
@@ -129,7 +129,7 @@ export class ListenerTls {
       if (state === this.#loaded.state) return
       const nowMs = clock.monotonicMs()
       if (state === this.#unusable?.state && nowMs < this.#unusable.againMs) return
-      this.#unusable = { state, againMs: nowMs + retryMs }
+      this.#unusable = { state, againMs: nowMs + RETRY_MS }
       const next = await load(this.#options, state)
       const problem =
         problemOf(next.own, { before: this.#loaded.own, nowMs: clock.wallMs() }) ??

@@ -42,7 +42,7 @@ const macDigests: Readonly<Record<string, Digest>> = {
   '2.16.840.1.101.3.4.2.3': ['sha512', 128]
 }
 
-const sequenceTag = 0x30
+const SEQUENCE_TAG = 0x30
 const Purpose = { key: 1, iv: 2, mac: 3 } as const
 
 /** Throws a StoreError if the algorithm is not supported. A wrong password gives another error, or rarely random bytes. */
@@ -72,7 +72,7 @@ function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buf
   const [name, keyBytes] = supported(pbes2Ciphers, encryption![0]!)
   supported({ [pbkdf2]: true }, derivation![0]!)
   const [salt, iterations, ...optional] = derValues(derivation![1]!.content)
-  const hmac = optional.find(({ tag }) => tag === sequenceTag)
+  const hmac = optional.find(({ tag }) => tag === SEQUENCE_TAG)
   const digest = hmac === undefined ? 'sha1' : supported(hmacDigests, derValues(hmac.content)[0]!)
   const key = pbkdf2Sync(password, salt!.content, integerOf(iterations!), keyBytes, digest)
   return decipher(name, { key, iv: octetsOf(encryption![1]!) }, data)

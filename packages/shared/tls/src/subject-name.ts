@@ -16,8 +16,8 @@ const shortNames: ReadonlyMap<string, string> = new Map([
 ])
 
 /** In a certificate's body a version may come first; then the subject is the fifth value after it. */
-const versionTag = 0xa0
-const subjectIndex = 4
+const VERSION_TAG = 0xa0
+const SUBJECT_INDEX = 4
 
 /**
  * The subject of a certificate as Java spells it (RFC 2253), which is how mapping rules, ACLs and `super.users` made for Kafka name
@@ -27,7 +27,7 @@ export function subjectName({ raw }: X509Certificate): string {
   const [certificate] = derValues(raw)
   const [body] = derValues(certificate!.content)
   const values = derValues(body!.content)
-  const subject = values[subjectIndex + (values[0]!.tag === versionTag ? 1 : 0)]!
+  const subject = values[SUBJECT_INDEX + (values[0]!.tag === VERSION_TAG ? 1 : 0)]!
   return derValues(subject.content).toReversed().map(partText).join(',')
 }
 
@@ -44,13 +44,13 @@ function partText({ content }: DerValue): string {
     .join('+')
 }
 
-const bmpStringTag = 0x1e
+const BMP_STRING_TAG = 0x1e
 /** UTF8String, PrintableString, T61String, IA5String and GeneralString. */
 const byteStringTags: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b])
 
 /** Undefined for the types that Java writes in hexadecimal. */
 function textOf({ tag, content }: DerValue): string | undefined {
-  if (tag === bmpStringTag && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
+  if (tag === BMP_STRING_TAG && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
   if (!byteStringTags.has(tag)) return undefined
   // Old authorities write Latin-1. Read as UTF-8, Müller and Möller would be the same user.
   return content.toString(isUtf8(content) ? 'utf8' : 'latin1')

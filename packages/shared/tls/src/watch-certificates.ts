@@ -1,7 +1,7 @@
 import type { Scheduler, Timer } from '@gregor/base'
 import type { ListenerTls } from './listener-tls.ts'
 
-const lookMs = 10_000
+const LOOK_MS = 10_000
 
 /** Looks every 10 s whether the files of these listeners have changed, until it is cancelled. One timer serves all of them. */
 export function watchCertificates(listeners: readonly ListenerTls[], scheduler: Scheduler): Timer {
@@ -9,7 +9,7 @@ export function watchCertificates(listeners: readonly ListenerTls[], scheduler: 
   let timer: Timer | undefined
   let cancelled = false
   const lookLater = (): void => {
-    if (!cancelled) timer = scheduler.after(lookMs, () => void look())
+    if (!cancelled) timer = scheduler.after(LOOK_MS, () => void look())
   }
   const look = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.refresh()))

@@ -17,7 +17,7 @@ export class Violation extends Error {
 }
 
 /** `min.insync.replicas` in every node's server.properties: topics may say otherwise. */
-export const minInsyncReplicasDefault = 2
+export const MIN_INSYNC_REPLICAS_DEFAULT = 2
 
 /** `broker.rack` of a node: each has its own. */
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`

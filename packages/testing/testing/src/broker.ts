@@ -32,7 +32,7 @@ export interface TestBroker {
 }
 
 /** How long a broker may take to start. */
-const startMsMax = 30_000
+const START_MS_MAX = 30_000
 
 const atOnce = { least: 0, most: 0 }
 
@@ -97,7 +97,7 @@ export class BrokerMachine implements TestBroker {
     ended.catch(() => {})
     const started = process.start().then(() => process.knows(process.isInSync))
     const late = new Promise<never>((_resolve, reject) => {
-      const timer = host.after(startMsMax, () => reject(new Error(`not ready after 30 s: ${process.detail}`)))
+      const timer = host.after(START_MS_MAX, () => reject(new Error(`not ready after 30 s: ${process.detail}`)))
       started.finally(() => timer.cancel()).catch(() => {})
     })
     try {

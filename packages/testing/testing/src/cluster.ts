@@ -24,8 +24,8 @@ export interface TopicOptions {
 }
 
 /** How long a change of topics or groups may take. */
-const adminMsMax = 10_000
-const againMs = 20
+const ADMIN_MS_MAX = 10_000
+const AGAIN_MS = 20
 
 /** Real brokers that run in this process. */
 export class TestCluster implements AsyncDisposable {
@@ -102,7 +102,7 @@ export class TestCluster implements AsyncDisposable {
     const configs = Array.from(textsOf(config), ([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions: partitions, replicationFactor: replicas, assignments: [], configs }
     await this.#change(call, async (broker) => {
-      const { topics } = await broker.ask(CreateTopicsApi, { topics: [topic], timeoutMs: adminMsMax })
+      const { topics } = await broker.ask(CreateTopicsApi, { topics: [topic], timeoutMs: ADMIN_MS_MAX })
       return topics
     })
   }
@@ -128,7 +128,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** A client that still runs can auto-create the topic first, with the default settings. */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
-    const endMs = this.#time.nowMs + adminMsMax
+    const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
       try {
         await this.#createTopic(call, name, options)
@@ -215,7 +215,7 @@ export class TestCluster implements AsyncDisposable {
 
   /** While coordinators move between brokers, some groups can be listed nowhere: then it is tried again. */
   async #deleteGroups(call: string): Promise<void> {
-    const endMs = this.#time.nowMs + adminMsMax
+    const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
       const coordinators = this.#coordinators(call)
       await this.#allKnow(this.#serving(call).image)
@@ -228,7 +228,7 @@ export class TestCluster implements AsyncDisposable {
         throw new Error(`${call}: groups cannot be deleted: ${names.join() || 'their coordinators still move'}`)
       }
       await new Promise<void>((resolve) =>
-        this.#time.plan({ delayMs: againMs, process: undefined, label: call, run: resolve })
+        this.#time.plan({ delayMs: AGAIN_MS, process: undefined, label: call, run: resolve })
       )
     }
   }
@@ -243,7 +243,7 @@ export class TestCluster implements AsyncDisposable {
   async #deleteTopics(call: string, names: readonly string[]): Promise<void> {
     await this.#change(call, async (broker) => {
       const topics = names.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
-      const { responses } = await broker.ask(DeleteTopicsApi, { topics, timeoutMs: adminMsMax })
+      const { responses } = await broker.ask(DeleteTopicsApi, { topics, timeoutMs: ADMIN_MS_MAX })
       return responses
     })
   }

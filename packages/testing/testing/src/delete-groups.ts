@@ -10,7 +10,7 @@ import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-he
 import type { BrokerProcess } from './broker-process.ts'
 
 /** The epoch of a member that leaves for good (KIP-848). */
-const leaving = -1
+const LEAVING = -1
 
 /** By the type of the group. Any other is a classic one. */
 const removers: Readonly<Record<string, typeof removeMembers>> = { consumer: removeConsumers, share: removeWorkers }
@@ -39,7 +39,7 @@ async function removeConsumers(broker: BrokerProcess, groupId: string): Promise<
   const members = described.groups.flatMap((group) => group.members)
   await Promise.all(
     members.map(({ memberId, instanceId }) =>
-      broker.ask(ConsumerGroupHeartbeatApi, { groupId, memberId, instanceId, memberEpoch: leaving })
+      broker.ask(ConsumerGroupHeartbeatApi, { groupId, memberId, instanceId, memberEpoch: LEAVING })
     )
   )
 }
@@ -48,6 +48,6 @@ async function removeWorkers(broker: BrokerProcess, groupId: string): Promise<vo
   const described = await broker.ask(ShareGroupDescribeApi, { groupIds: [groupId], includeAuthorizedOperations: false })
   const members = described.groups.flatMap((group) => group.members)
   await Promise.all(
-    members.map(({ memberId }) => broker.ask(ShareGroupHeartbeatApi, { groupId, memberId, memberEpoch: leaving }))
+    members.map(({ memberId }) => broker.ask(ShareGroupHeartbeatApi, { groupId, memberId, memberEpoch: LEAVING }))
   )
 }

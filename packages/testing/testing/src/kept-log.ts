@@ -1,7 +1,7 @@
 import type { Logger } from '@gregor/base'
 
 /** Enough to see what led to a failure. */
-const linesMax = 2_000
+const LINES_MAX = 2_000
 
 type Level = 'debug' | 'info' | 'warn' | 'error'
 
@@ -18,14 +18,14 @@ export class KeptLog {
 
   /** One line for each message. */
   get text(): string {
-    return this.#lines.slice(-linesMax).join('\n')
+    return this.#lines.slice(-LINES_MAX).join('\n')
   }
 
   add(broker: number, level: Level, fields: object, message: string): void {
     const seconds = (this.#nowMs() / 1000).toFixed(3)
     const line = `${seconds} broker ${broker} ${level}: ${message}${detailsOf(fields)}`
     this.#lines.push(line)
-    if (this.#lines.length > 2 * linesMax) this.#lines = this.#lines.slice(-linesMax)
+    if (this.#lines.length > 2 * LINES_MAX) this.#lines = this.#lines.slice(-LINES_MAX)
     this.#onLine?.(line)
   }
 

@@ -8,7 +8,7 @@ export interface Progress {
   readonly elapsedMs: number
 }
 
-const barWidth = 24
+const BAR_WIDTH = 24
 
 /**
  * `[######                  ]  25 %, 250,000 of 1,000,000 records, 50,000/s, 15.0 s left`; without a total only the first count
@@ -19,7 +19,7 @@ export function progressLine({ done, total, elapsedMs }: Progress): string {
   const rate = `${grouped(Math.round(perSecond))}/s`
   if (total === undefined || total <= 0) return `${records(done)}, ${rate}`
   const share = Math.min(done / total, 1)
-  const bar = '#'.repeat(Math.floor(share * barWidth)).padEnd(barWidth)
+  const bar = '#'.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH)
   const percent = `${Math.floor(share * 100)}`.padStart(3)
   const left = perSecond > 0 && share < 1 ? `, ${duration(((total - done) / perSecond) * 1000)} left` : ''
   return `[${bar}] ${percent} %, ${grouped(done)} of ${records(total)}, ${rate}${left}`

@@ -12,7 +12,7 @@ import { JobGuard } from './job-guard.ts'
 import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
-const graceMs = 5000
+const GRACE_MS = 5000
 /** In a process group of its own, a job is not hit by Ctrl-C, and can be stopped with all that it has started. */
 const hasGroups = process.platform !== 'win32'
 
@@ -60,7 +60,7 @@ async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Pr
   const stop = (): void => {
     isLate = true
     signalAll(child, 'SIGTERM')
-    timer = setTimeout(kill, graceMs)
+    timer = setTimeout(kill, GRACE_MS)
   }
   if (timeLimitMs !== undefined) timer = setTimeout(stop, timeLimitMs)
   lastTasks.add(kill)

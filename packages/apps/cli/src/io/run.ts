@@ -116,7 +116,7 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
  * npm, timeout and others forward a signal that the terminal has sent to this process as well: a second one within this time is
  * the same.
  */
-const repeatedSignalMs = 1000
+const REPEATED_SIGNAL_MS = 1000
 
 /** What has to be done when a second signal ends the process at once. */
 export const lastTasks = new Set<() => void>()
@@ -132,7 +132,7 @@ function stopSignal(): AbortSignal {
     process.on(signal, () => {
       askedMs ??= performance.now()
       stop.abort()
-      if (performance.now() - askedMs <= repeatedSignalMs) return
+      if (performance.now() - askedMs <= REPEATED_SIGNAL_MS) return
       for (const task of lastTasks) task()
       process.removeAllListeners(signal)
       process.kill(process.pid, signal)

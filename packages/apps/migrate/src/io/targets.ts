@@ -76,8 +76,8 @@ export async function canLinkFrom(
 }
 
 /** A file or folder takes at least this, and a broker needs some room to start. */
-const blockBytes = 4096
-const startBytes = 16 * 1024 * 1024
+const BLOCK_BYTES = 4096
+const START_BYTES = 16 * 1024 * 1024
 
 /** Checks the room on each file system. */
 export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], findings: Findings): Promise<void> {
@@ -86,7 +86,7 @@ export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], find
     plans.map(async (plan) => ({ plan, device: (await stat(nearestFolder(plan.path))).dev }))
   )
   for (const together of groupBy(placed, ({ device }) => device).values()) {
-    const needed = together.reduce((sum, { plan }) => sum + bytesNeeded(plan), startBytes)
+    const needed = together.reduce((sum, { plan }) => sum + bytesNeeded(plan), START_BYTES)
     const folders = together.map(({ plan }) => plan.path)
     const free = await nodeFileSystem.freeBytes(nearestFolder(folders[0]!))
     const names = folders.map(gregorFolderOf).join(', ')
@@ -132,5 +132,5 @@ export async function noteSurprises(plans: readonly DirPlan[], findings: Finding
 
 function bytesNeeded(plan: DirPlan): number {
   const { files, bytes } = totalOf(plan, 'copy')
-  return bytes + blockBytes * (files + plan.logs.length)
+  return bytes + BLOCK_BYTES * (files + plan.logs.length)
 }

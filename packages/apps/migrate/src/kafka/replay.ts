@@ -42,7 +42,7 @@ const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: 
 /** Records that enclose a change of several batches (KIP-868). */
 const transaction = { begin: 23, end: 24, abort: 25 }
 const control = { snapshotFooter: 4, voters: 6 }
-const batchBytesMax = 64 * 1024 * 1024
+const BATCH_BYTES_MAX = 64 * 1024 * 1024
 
 function setProducerIds(image: KafkaImage, reader: Reader): void {
   reader.int32() // BrokerId
@@ -59,7 +59,7 @@ export class MetadataReplay {
   /** Records below `fromOffset` are skipped. Throws when one is malformed. */
   batch(buffer: Buffer, at: number, fromOffset = 0): void {
     const isOfQuorum = isControl(attributesOf(buffer, at))
-    for (const { offset, key, value } of recordsOf(buffer, { at, decompressedBytesMax: batchBytesMax })) {
+    for (const { offset, key, value } of recordsOf(buffer, { at, decompressedBytesMax: BATCH_BYTES_MAX })) {
       if (offset < fromOffset || value === null) continue
       if (isOfQuorum) this.#control(key!.readInt16BE(2), new Reader(value))
       else this.#record(new Reader(value))

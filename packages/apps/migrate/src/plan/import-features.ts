@@ -4,11 +4,11 @@ import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { isMoving } from './import-partition.ts'
 
 /** The last `metadata.version` of Kafka 4.4. */
-const metadataVersionMax = 33
+const METADATA_VERSION_MAX = 33
 /** Clients and stored records depend on these. The other features have one level in Gregor. */
 const imported = ['share.version', 'transaction.version']
 /** The level of `gregor.version` at which partitions can move. */
-const movesLevel = 2
+const MOVES_LEVEL = 2
 
 /** The levels of features (KIP-584) with which the cluster goes on. */
 export function importFeatures(image: KafkaImage, findings: Findings): MetadataRecord[] {
@@ -18,7 +18,7 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
       findings.note(
         'Gregor has no streams groups. Applications with group.protocol=streams must change to classic, and keep their offsets'
       )
-    } else if (level > (name === 'metadata.version' ? metadataVersionMax : (known?.maxLevel ?? 0))) {
+    } else if (level > (name === 'metadata.version' ? METADATA_VERSION_MAX : (known?.maxLevel ?? 0))) {
       findings.obstacle(
         `The cluster uses ${name} ${level}, which is newer than Kafka 4.4. Use a newer version of Gregor`
       )
@@ -32,5 +32,5 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
   // Kafka's records stay in their partitions of the internal topics.
   records.push(featureRecord(coordinatorVersion, 1))
   const hasMoves = [...image.topics.values()].some(({ partitions }) => partitions.some(isMoving))
-  return hasMoves ? [...records, featureRecord(gregorVersion, movesLevel)] : records
+  return hasMoves ? [...records, featureRecord(gregorVersion, MOVES_LEVEL)] : records
 }

@@ -34,7 +34,7 @@ export interface DirPlan {
 }
 
 /** The last segments of a node are copied, smallest first, up to this sum. */
-const copiedBytesMax = 256 * 1024 * 1024
+const COPIED_BYTES_MAX = 256 * 1024 * 1024
 const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /**
@@ -71,7 +71,7 @@ function tooLargeToCopy(logs: readonly FoundLog[]): Set<FoundLog> {
   let sum = 0
   const beyond = sized
     .toSorted((left, right) => left.bytes - right.bytes)
-    .filter(({ bytes }) => (sum += bytes) > copiedBytesMax)
+    .filter(({ bytes }) => (sum += bytes) > COPIED_BYTES_MAX)
   return new Set(beyond.map(({ log }) => log))
 }
 

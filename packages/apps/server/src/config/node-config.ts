@@ -63,7 +63,7 @@ export interface NodeConfig {
   readonly warnings: readonly string[]
 }
 
-const firstAdminPort = 9644
+const FIRST_ADMIN_PORT = 9644
 
 /** For a file without variables. */
 const noSources: VariableSources = {
@@ -379,6 +379,6 @@ function isLoopback(host: string): boolean {
 
 function adminAddress(values: BrokerConfigValues, place: number): NodeConfig['admin'] {
   const asked = values['admin.port'] !== undefined
-  const port = values['admin.port'] ?? firstAdminPort + place
+  const port = values['admin.port'] ?? FIRST_ADMIN_PORT + place
   return port === -1 ? undefined : { host: values['admin.listener'], port, asked }
 }

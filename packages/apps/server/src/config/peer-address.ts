@@ -2,8 +2,8 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { ListenerAddress } from './listeners.ts'
 
 /** Far enough from the client ports of other brokers on the same host. */
-const portsApart = 10_000
-const portMax = 65_535
+const PORTS_APART = 10_000
+const PORT_MAX = 65_535
 
 /** The address at which a broker serves other nodes when its file does not set one. */
 export interface DefaultPeerListener {
@@ -36,5 +36,5 @@ export function defaultPeerListener(options: {
 
 /** The port for other nodes of a broker whose clients use `port`. */
 export function peerPortBeside(port: number): number {
-  return port + (port + portsApart > portMax ? -portsApart : portsApart)
+  return port + (port + PORTS_APART > PORT_MAX ? -PORTS_APART : PORTS_APART)
 }

@@ -122,7 +122,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     ...(others.length === 0
       ? []
       : [
-          `    kill -9 $(cat ${join(shorten(layout.folder), 'broker-2', 'pid')})   # it restarts after ${restartDelayMs / 1000} s`,
+          `    kill -9 $(cat ${join(shorten(layout.folder), 'broker-2', 'pid')})   # it restarts after ${RESTART_DELAY_MS / 1000} s`,
           '    gregor doctor                                  # what is wrong in the meantime, and what to do'
         ]),
     '',
@@ -147,8 +147,8 @@ function stopSignal(): AbortSignal {
   return controller.signal
 }
 
-const restartDelayMs = 3000
-const restartsMax = 20
+const RESTART_DELAY_MS = 3000
+const RESTARTS_MAX = 20
 
 /** Restarts a broker that ended unexpectedly, after a pause and a limited number of times. */
 async function keepRunning(options: {
@@ -158,15 +158,15 @@ async function keepRunning(options: {
   readonly report: (line: string) => void
 }): Promise<void> {
   const { cluster, id, stopping, report } = options
-  for (let restarts = 0; restarts < restartsMax; restarts++) {
+  for (let restarts = 0; restarts < RESTARTS_MAX; restarts++) {
     const { code, signal } = await cluster.process(id).ended
     if (stopping.aborted) return
-    report(`ended (${signal ?? `exit code ${code}`}); restarting in ${restartDelayMs / 1000} s`)
-    await pause(restartDelayMs, undefined, { signal: stopping }).catch(() => {})
+    report(`ended (${signal ?? `exit code ${code}`}); restarting in ${RESTART_DELAY_MS / 1000} s`)
+    await pause(RESTART_DELAY_MS, undefined, { signal: stopping }).catch(() => {})
     if (stopping.aborted) return
     await cluster.start(id)
   }
-  report(`ended ${restartsMax} times; it is not restarted again`)
+  report(`ended ${RESTARTS_MAX} times; it is not restarted again`)
 }
 
 function shorten(folder: string): string {

@@ -74,7 +74,7 @@ function changed(properties: readonly Property[], settings: ProcessSettings): Pr
   ]
 }
 
-const portMax = 65_535
+const PORT_MAX = 65_535
 
 const idsText = (ids: readonly number[]): string =>
   ids.length > 4 ? `${ids[0]}, ${ids[1]} … ${ids.at(-1)}` : ids.join(', ')
@@ -108,10 +108,10 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
   } else {
     const above = portsAbove(first, count - 1)
     const highest = Math.max(...[...clientListeners, rpc, ...advertised].map(({ port }) => port))
-    if (highest + above > portMax) {
+    if (highest + above > PORT_MAX) {
       refuse(
         'listeners',
-        `has port ${highest}, from which ${count} processes need ports up to ${highest + above}: use one up to ${portMax - above}`
+        `has port ${highest}, from which ${count} processes need ports up to ${highest + above}: use one up to ${PORT_MAX - above}`
       )
     }
   }

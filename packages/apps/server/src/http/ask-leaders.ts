@@ -1,7 +1,7 @@
 import { HttpError, type HttpRequest, json, type Route } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 
-const timeoutMs = 3000
+const TIMEOUT_MS = 3000
 
 /** Which partitions are meant. Each part narrows the one before. */
 interface Scope {
@@ -80,7 +80,7 @@ async function askEach<Answer>(
   const missing: string[] = []
   const ask = async (broker: number): Promise<Answer[]> => {
     try {
-      const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs, signal })
+      const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs: TIMEOUT_MS, signal })
       if (status === 200) return [JSON.parse(body.toString()) as Answer]
       missing.push(`Broker ${broker} answers with HTTP status ${status}.`)
     } catch (error) {

@@ -30,11 +30,11 @@ interface Connection {
 }
 
 /** For the first byte of a connection, and for the headers of a request. */
-const arrivalMs = 10_000
+const ARRIVAL_MS = 10_000
 /** Longer than load balancers keep an idle connection, so that they send nothing on one that is just closing. */
-const keepAliveMs = 65_000
+const KEEP_ALIVE_MS = 65_000
 /** Connections that other requests leave to metrics and health. */
-const keptForMetrics = 10
+const KEPT_FOR_METRICS = 10
 
 /** The HTTP server of a node or a host. It speaks HTTP and HTTPS on the same ports. */
 export class AdminHttp {
@@ -50,8 +50,8 @@ export class AdminHttp {
   constructor(options: AdminHttpOptions) {
     this.#options = options
     // Bodies have their own time limit, because some may stream for hours.
-    const limits = { headersTimeout: arrivalMs, requestTimeout: 0, connectionsCheckingInterval: arrivalMs / 2 }
-    this.#http = createServer({ ...limits, keepAliveTimeout: keepAliveMs }, (request, response) =>
+    const limits = { headersTimeout: ARRIVAL_MS, requestTimeout: 0, connectionsCheckingInterval: ARRIVAL_MS / 2 }
+    this.#http = createServer({ ...limits, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
       this.#take(request, response)
     )
     // It gets its connections from `accept`, and watches their time limits only from this event on.
@@ -87,7 +87,7 @@ export class AdminHttp {
     this.#connections.add(connection)
     socket.once('close', () => this.#connections.delete(connection))
     if (first !== undefined) return this.#begin(connection, first)
-    socket.setTimeout(arrivalMs, giveUp).once('data', (bytes) => {
+    socket.setTimeout(ARRIVAL_MS, giveUp).once('data', (bytes) => {
       socket.setTimeout(0, giveUp)
       this.#begin(connection, bytes)
     })
@@ -184,7 +184,7 @@ export class AdminHttp {
     const { answer, serve, connectionsMax } = this.#options
     const url = exchange.request.url!
     if (isAdminUrl(url)) return answer(url)
-    if (this.#served >= connectionsMax - keptForMetrics) {
+    if (this.#served >= connectionsMax - KEPT_FOR_METRICS) {
       return refusal(
         503,
         `This broker serves ${this.#served} HTTP requests, which is its limit. Try again, or ask another broker.`

@@ -4,7 +4,7 @@ import type { Endpoint } from '@gregor/metadata'
 import { endpointText } from '../node/listen-problem.ts'
 
 /** About the default connection timeout of clients. */
-const connectMs = 5_000
+const CONNECT_MS = 5_000
 
 /**
  * Connects to the advertised listeners, and warns about those that do not answer. This is no error: the network may allow
@@ -31,7 +31,7 @@ function connectFailure({ host, port }: { readonly host: string; readonly port: 
       socket.destroy()
       resolve(why)
     }
-    socket.setTimeout(connectMs, () => done(`no answer within ${connectMs / 1000} s`))
+    socket.setTimeout(CONNECT_MS, () => done(`no answer within ${CONNECT_MS / 1000} s`))
     socket.once('connect', () => done())
     socket.once('error', (error: NodeJS.ErrnoException) => done(error.code ?? error.message))
   })

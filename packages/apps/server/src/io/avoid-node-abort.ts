@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 
 /** The V8 of Node 24 and older does not have this abort. */
-const firstAffectedMajor = 25
+const FIRST_AFFECTED_MAJOR = 25
 
 let isSet = false
 
@@ -12,7 +12,7 @@ let isSet = false
  * Call it when the code is loaded and before it is hot: after a flag has changed, V8 rejects cached compiled code.
  */
 export function avoidNodeAbort(): void {
-  if (isSet || Number.parseInt(process.versions.node, 10) < firstAffectedMajor) return
+  if (isSet || Number.parseInt(process.versions.node, 10) < FIRST_AFFECTED_MAJOR) return
   isSet = true
   setFlagsFromString('--no-turbo-fast-api-calls')
 }

@@ -3,9 +3,9 @@ import { Socket } from 'node:net'
 import { isatty } from 'node:tty'
 
 /** Bytes that may wait for a slow reader of the log; further lines are dropped. */
-const waitingBytesMax = 1 << 20
+const WAITING_BYTES_MAX = 1 << 20
 /** How long an output without a reader may delay the end of the process. */
-const closeMs = 1_000
+const CLOSE_MS = 1_000
 
 /** The output for log lines. It never throws and never waits: a line may be lost, but the broker continues. */
 export interface LogOutput {
@@ -36,7 +36,7 @@ class PipeOutput implements LogOutput {
   }
 
   write(line: string): void {
-    if (this.#socket.writable && this.#socket.writableLength < waitingBytesMax) this.#socket.write(line)
+    if (this.#socket.writable && this.#socket.writableLength < WAITING_BYTES_MAX) this.#socket.write(line)
     else this.lost++
   }
 
@@ -47,7 +47,7 @@ class PipeOutput implements LogOutput {
         this.#socket.destroy()
         resolve()
       }
-      const timer = setTimeout(end, closeMs)
+      const timer = setTimeout(end, CLOSE_MS)
       // Not `end`, which would shut down a socket for the other processes that write to it, too.
       this.#socket.write('', end)
     })

@@ -7,7 +7,7 @@ import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { shareMetrics } from '@gregor/share'
-import { LastHour, sampleEveryMs } from '../metrics/last-hour.ts'
+import { LastHour, SAMPLE_EVERY_MS } from '../metrics/last-hour.ts'
 import { Onsets } from '../metrics/onsets.ts'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import type { RunningNode } from '../node/node.ts'
@@ -15,9 +15,9 @@ import { nodeClock, nodeScheduler } from './node-ports.ts'
 import type { PrometheusMetrics } from './prometheus.ts'
 
 /** How long after a look at the console the broker goes on to measure the lag of groups. */
-const watchedMs = 86_400_000
+const WATCHED_MS = 86_400_000
 /** Gauges that were collected longer ago are left out of a sample. */
-const gaugesLastMs = 90_000
+const GAUGES_LAST_MS = 90_000
 
 /**
  * Keeps what the console cannot find out later: the last hour, and since when something is wrong. It is the only part of
@@ -55,8 +55,8 @@ export class Recorder {
 
   /** Somebody looks at the console: brings the gauges up to date, and keeps them so. */
   watch(): void {
-    this.#watchedUntilMs = nodeClock.monotonicMs() + watchedMs
-    this.#collect(sampleEveryMs)
+    this.#watchedUntilMs = nodeClock.monotonicMs() + WATCHED_MS
+    this.#collect(SAMPLE_EVERY_MS)
   }
 
   stop(): void {
@@ -65,7 +65,7 @@ export class Recorder {
   }
 
   #schedule(): Timer {
-    return nodeScheduler.after(untilBeat(nodeClock, sampleEveryMs), () => {
+    return nodeScheduler.after(untilBeat(nodeClock, SAMPLE_EVERY_MS), () => {
       this.#sample()
       this.#timer = this.#schedule()
     })
@@ -83,7 +83,7 @@ export class Recorder {
       ...this.#levels(now.atMs),
       ...this.#freeBytes
     })
-    if (now.atMs < this.#watchedUntilMs) this.#collect(sampleEveryMs / 2)
+    if (now.atMs < this.#watchedUntilMs) this.#collect(SAMPLE_EVERY_MS / 2)
     if (this.#freeBytes !== undefined) void this.#askDisks()
   }
 
@@ -126,7 +126,7 @@ export class Recorder {
     return {
       produceP99: family(brokerMetrics.totalTime).quantile({ request: 'Produce' }, 0.99, nowMs) || Number.NaN,
       lagSeconds:
-        nowMs - collectedMs() > gaugesLastMs ? Number.NaN : lags.reduce((most, [, lag]) => Math.max(most, lag), 0),
+        nowMs - collectedMs() > GAUGES_LAST_MS ? Number.NaN : lags.reduce((most, [, lag]) => Math.max(most, lag), 0),
       memory: residentBytes()
     }
   }

@@ -11,7 +11,7 @@ export interface SurveyAnswer {
   readonly heads: Uint8Array
 }
 
-const idleMs = 1000
+const IDLE_MS = 1000
 
 /** Reads the folders of logs in a worker thread for each log dir. */
 export class SurveyThreads implements FolderSurvey {
@@ -35,7 +35,7 @@ export class SurveyThreads implements FolderSurvey {
   }
 
   #threadOf(dir: string): WorkerThread<readonly string[], SurveyAnswer> {
-    const thread = this.#threads.get(dir) ?? new WorkerThread<readonly string[], SurveyAnswer>(this.#entry, idleMs)
+    const thread = this.#threads.get(dir) ?? new WorkerThread<readonly string[], SurveyAnswer>(this.#entry, IDLE_MS)
     this.#threads.set(dir, thread)
     return thread
   }

@@ -4,16 +4,16 @@ import { parentPort } from 'node:worker_threads'
 import type { SurveyAnswer, SurveyedNames } from './survey-threads.ts'
 
 /** A start needs all of small files, and the beginning of large ones. */
-const headBytesMax = 4096
+const HEAD_BYTES_MAX = 4096
 /** Of a folder with thousands of files only the newest are read, whose names come last. */
-const headsPerFolder = 16
+const HEADS_PER_FOLDER = 16
 
 /**
  * The worker of `SurveyThreads`. Calls that wait for the disk hold up nobody here, and cost a tenth of what they cost through the
  * pool of threads.
  */
 const port = parentPort!
-const buffer = Buffer.alloc(headBytesMax)
+const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 
 port.on('message', (folders: readonly string[]) => {
   const heads: Buffer[] = []
@@ -30,7 +30,7 @@ function survey(folder: string, heads: Buffer[]): SurveyedNames | undefined {
     return names.map((name, index) => {
       const path = join(folder, name)
       const { size, mtimeMs } = statSync(path)
-      const head = size > 0 && names.length - index <= headsPerFolder ? headOf(path) : Buffer.alloc(0)
+      const head = size > 0 && names.length - index <= HEADS_PER_FOLDER ? headOf(path) : Buffer.alloc(0)
       heads.push(head)
       return [name, size, mtimeMs, head.length] as const
     })
@@ -43,7 +43,7 @@ function survey(folder: string, heads: Buffer[]): SurveyedNames | undefined {
 function headOf(path: string): Buffer {
   const file = openSync(path, 'r')
   try {
-    return Buffer.from(buffer.subarray(0, readSync(file, buffer, 0, headBytesMax, 0)))
+    return Buffer.from(buffer.subarray(0, readSync(file, buffer, 0, HEAD_BYTES_MAX, 0)))
   } finally {
     closeSync(file)
   }

@@ -1,28 +1,28 @@
 import type { History } from '@gregor/console-api'
 
-export const sampleEveryMs = 10_000
-const samplesMax = 360
+export const SAMPLE_EVERY_MS = 10_000
+const SAMPLES_MAX = 360
 
 /** A ring of samples: 1.4 KB for each series. */
 export class LastHour {
-  readonly #timesMs = new Float64Array(samplesMax)
+  readonly #timesMs = new Float64Array(SAMPLES_MAX)
   readonly #series = new Map<string, Float32Array>()
   #count = 0
 
   /** A series that is missing from `values`, or NaN there, has a gap. */
   add(timeMs: number, values: Readonly<Record<string, number>>): void {
-    const slot = this.#count++ % samplesMax
-    this.#timesMs[slot] = Math.round(timeMs / sampleEveryMs) * sampleEveryMs
+    const slot = this.#count++ % SAMPLES_MAX
+    this.#timesMs[slot] = Math.round(timeMs / SAMPLE_EVERY_MS) * SAMPLE_EVERY_MS
     for (const name of Object.keys(values)) {
-      if (!this.#series.has(name)) this.#series.set(name, new Float32Array(samplesMax).fill(Number.NaN))
+      if (!this.#series.has(name)) this.#series.set(name, new Float32Array(SAMPLES_MAX).fill(Number.NaN))
     }
     for (const [name, ring] of this.#series) ring[slot] = values[name] ?? Number.NaN
   }
 
   /** Oldest first. */
   read(): History {
-    const length = Math.min(this.#count, samplesMax)
-    const slots = Array.from({ length }, (_, index) => (this.#count - length + index) % samplesMax)
+    const length = Math.min(this.#count, SAMPLES_MAX)
+    const slots = Array.from({ length }, (_, index) => (this.#count - length + index) % SAMPLES_MAX)
     const valuesOf = (ring: Float32Array) => slots.map((slot) => (Number.isFinite(ring[slot]) ? ring[slot]! : null))
     return {
       timesMs: slots.map((slot) => this.#timesMs[slot]!),

@@ -13,7 +13,7 @@ const LIST_OFFSETS_VERSION = 7
 const FETCH_VERSION = 12
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
-const deadlineMs = 5_000
+const DEADLINE_MS = 5_000
 
 /** Asks partition leaders for the data from which the lag of groups is computed. */
 export function lagPorts({
@@ -44,7 +44,11 @@ export function lagPorts({
         }
       ]
     }
-    const { responses } = await brokers.ask(broker, FetchApi, { version: FETCH_VERSION, request, deadlineMs })
+    const { responses } = await brokers.ask(broker, FetchApi, {
+      version: FETCH_VERSION,
+      request,
+      deadlineMs: DEADLINE_MS
+    })
     return responses[0]?.partitions[0]
   }
   const startsOf = offsetsAt(OffsetSpec.earliest, READ_UNCOMMITTED)

@@ -8,10 +8,10 @@ import type { BrokerRequests } from './broker-requests.ts'
 import { offsetsOf } from './offsets-of.ts'
 
 /** The first version with the sizes of volumes. */
-const version = 4
+const VERSION = 4
 /** The first version with the earliest pending upload. */
-const offsetsVersion = 11
-const deadlineMs = 10_000
+const OFFSETS_VERSION = 11
+const DEADLINE_MS = 10_000
 
 /** Asks a broker what is in its log dirs. */
 export async function logDirsOf(
@@ -19,7 +19,11 @@ export async function logDirsOf(
   broker: BrokerId,
   image: MetadataImage
 ): Promise<readonly ReportedDir[]> {
-  const { results } = await brokers.ask(broker, DescribeLogDirsApi, { version, request: { topics: null }, deadlineMs })
+  const { results } = await brokers.ask(broker, DescribeLogDirsApi, {
+    version: VERSION,
+    request: { topics: null },
+    deadlineMs: DEADLINE_MS
+  })
   const tiered = await tierOffsets(brokers, broker, image)
   const copyBytesOf = (name: string, bytes: number): number | undefined => {
     const offsets = tiered.get(name)
@@ -53,7 +57,7 @@ async function tierOffsets(
   )
   if (partitions.length === 0) return new Map()
   const ask = (timestamp: number): Promise<(number | undefined)[]> =>
-    offsetsOf(brokers, broker, { version: offsetsVersion, timestamp, isolationLevel: 0, partitions })
+    offsetsOf(brokers, broker, { version: OFFSETS_VERSION, timestamp, isolationLevel: 0, partitions })
   const [starts, tierEnds, ends] = await Promise.all([
     ask(OffsetSpec.earliestLocal),
     ask(OffsetSpec.earliestPendingUpload),

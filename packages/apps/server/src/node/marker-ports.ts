@@ -7,7 +7,7 @@ import type { BrokerRequests } from './broker-requests.ts'
 const MARKERS_VERSION = 2
 
 /** After this time without a response, the marker is sent again, to the same leader or its successor. */
-const deadlineMs = 5_000
+const DEADLINE_MS = 5_000
 
 /** Sends transaction markers to partition leaders. */
 export function markerPorts({
@@ -24,6 +24,6 @@ export function markerPorts({
       return partition.leader < 0 ? 'none' : partition.leader
     },
     send: (broker, request) =>
-      brokers.ask(broker, WriteTxnMarkersApi, { version: MARKERS_VERSION, request, deadlineMs })
+      brokers.ask(broker, WriteTxnMarkersApi, { version: MARKERS_VERSION, request, deadlineMs: DEADLINE_MS })
   }
 }

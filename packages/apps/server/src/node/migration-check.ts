@@ -5,7 +5,7 @@ import type { TakenOverNode } from '@gregor/migrate/io/start'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { RunningNode } from './node.ts'
 
-const deadlineMs = 10_000
+const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
   /** For the node, in place of the original. */
@@ -31,7 +31,7 @@ export async function openMigrationCheck(
       startCheck?.({
         nodeId: config.nodeId,
         image: controller.image,
-        broker: (id) => (api, version, request) => brokers.ask(id, api, { version, request, deadlineMs }),
+        broker: (id) => (api, version, request) => brokers.ask(id, api, { version, request, deadlineMs: DEADLINE_MS }),
         coordinatorOf: (topic, key) => coordinatorPartition(controller.image, { topic, key })?.leader ?? NO_BROKER,
         onMetadata: (listener) => void controller.onDelta(listener),
         isOwnCopy: () => wasRead

@@ -94,11 +94,11 @@ export interface RunningNodeOptions {
 }
 
 /** How long a stopping broker waits for the controller to move its leaderships away. */
-const controlledShutdownMs = 5000
+const CONTROLLED_SHUTDOWN_MS = 5000
 /** How long writing the identity of a folder may wait for free space or file descriptors before the process gives up. */
-const identityWaitMs = 10_000
+const IDENTITY_WAIT_MS = 10_000
 /** How long requests in flight may take after the listeners are closed. */
-const requestGraceMs = 1000
+const REQUEST_GRACE_MS = 1000
 
 /** Creates the parts of a node, connects them to each other and to the platform, and starts them in the right order. */
 export async function runNode({ config, platform, takenOver, onFailure }: RunningNodeOptions): Promise<RunningNode> {
@@ -333,13 +333,13 @@ class Node {
     const controller = this.#controller
     if (controller !== undefined && this.#serving && this.#config.values['controlled.shutdown.enable']) {
       logger.info({}, 'shutdown: moving leaderships away')
-      const { letGo } = await controller.lifecycle.controlledShutdown(controlledShutdownMs)
+      const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
       logger.info({}, letGo ? 'shutdown: all leaderships are moved' : 'shutdown: no controller answered; continuing')
     }
     logger.info({}, 'shutdown: closing the listeners')
     await this.#http.close()
     this.#serving = false
-    await this.#broker?.stop({ graceMs: requestGraceMs })
+    await this.#broker?.stop({ graceMs: REQUEST_GRACE_MS })
     this.#groups?.close()
     this.#transactions?.close()
     this.#shareStates?.close()
@@ -670,7 +670,7 @@ class Node {
   async #writeIdentity(identity: FolderIdentity): Promise<void> {
     const { folder } = identity
     if (this.#logs.offlineDirs.includes(folder)) return
-    this.#retry.waitUpTo(identityWaitMs)
+    this.#retry.waitUpTo(IDENTITY_WAIT_MS)
     const write = (): Promise<void> => writeFolderIdentity(identity, this.#platform.fileSystem)
     await this.#retry.run(folder, write).catch((error: unknown) => {
       this.#leaveOut(folder, asError(error))

@@ -9,7 +9,7 @@ export interface OffsetsQuestion {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-const deadlineMs = 5_000
+const DEADLINE_MS = 5_000
 
 /** Asks a leader for an offset of each partition; undefined where it refuses. */
 export async function offsetsOf(
@@ -25,7 +25,7 @@ export async function offsetsOf(
   const request = {
     replicaId: -1,
     isolationLevel,
-    timeoutMs: deadlineMs,
+    timeoutMs: DEADLINE_MS,
     topics: Array.from(wanted, ([name, indexes]) => ({
       name,
       partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp }))
@@ -34,7 +34,7 @@ export async function offsetsOf(
   const { topics } = await brokers.ask(broker, ListOffsetsApi, {
     version,
     request,
-    deadlineMs
+    deadlineMs: DEADLINE_MS
   })
   const offsets = new Map<string, number>()
   for (const { name, partitions: answers } of topics) {

@@ -22,15 +22,15 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
 })
 
 /** More open files than this make nothing faster. */
-const logFilesMax = 1024
+const LOG_FILES_MAX = 1024
 /**
  * Reserved for the runtime, the metadata log, other brokers and the admin port, and for the journal and checkpoints of each log
  * dir.
  */
-const keptAside = 100
-const keptForDir = 16
+const KEPT_ASIDE = 100
+const KEPT_FOR_DIR = 16
 /** Connections to the bucket, and open files of its cache. */
-const keptForTier = 64
+const KEPT_FOR_TIER = 64
 /** The least of them are part of what is kept aside. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
@@ -47,7 +47,7 @@ export function httpConnectionsMax(limit: number): number {
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
   // With very few descriptors even the reserved part has to be reduced.
   const free = Math.max(limit - kept(uses) - (httpConnectionsMax(limit) - httpConnections.min), Math.floor(limit / 4))
-  const logFiles = Math.min(logFilesMax, Math.floor(free / 2))
+  const logFiles = Math.min(LOG_FILES_MAX, Math.floor(free / 2))
   return { limit, logFiles, connections: free - logFiles }
 }
 
@@ -56,7 +56,7 @@ export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
   there: DescriptorUses & { readonly partitions: number }
 ): string | undefined {
-  const wanted = Math.min(logFilesMax, there.partitions)
+  const wanted = Math.min(LOG_FILES_MAX, there.partitions)
   if (logFiles >= wanted) return undefined
   const enough = kept(there) + 2 * wanted
   return (
@@ -67,5 +67,5 @@ export function descriptorWarning(
 }
 
 function kept({ logDirs, hasTier }: DescriptorUses): number {
-  return keptAside + keptForDir * logDirs + (hasTier === true ? keptForTier : 0)
+  return KEPT_ASIDE + KEPT_FOR_DIR * logDirs + (hasTier === true ? KEPT_FOR_TIER : 0)
 }

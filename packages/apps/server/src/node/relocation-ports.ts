@@ -6,7 +6,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
 /** Longer than a coordinator waits for the appends that a request causes. */
-const deadlineMs = 35_000
+const DEADLINE_MS = 35_000
 
 /** Lets the coordinators of an internal topic move state that a migration left in the wrong partition. */
 export function relocationPorts(options: {
@@ -22,7 +22,7 @@ export function relocationPorts(options: {
     wasMigrated,
     partition: partitionAt,
     canRelocate: (broker) => levelsOf(image.brokers.get(BrokerId(broker))?.features, coordinatorVersion).maxLevel > 0,
-    ask: (broker, request) => brokers.askMisplacedState(BrokerId(broker), { topic, ...request }, deadlineMs),
+    ask: (broker, request) => brokers.askMisplacedState(BrokerId(broker), { topic, ...request }, DEADLINE_MS),
     async raiseLeaderEpoch(index, wanted) {
       const current = partitionAt(index)
       if (current === undefined) return

@@ -4,13 +4,13 @@ import type { RecoveryPlan } from '@gregor/controller'
 
 type Plan = Omit<RecoveryPlan, 'write'>
 
-const namesMax = 10
+const NAMES_MAX = 10
 
 /** What the recovery is based on, and what may be lost. */
 export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): string {
   const risks = Array.from(groupBy(partitionsAtRisk, riskText), ([risk, partitions]) => {
-    const names = partitions.slice(0, namesMax).map(({ topic, partition }) => `${topic}-${partition}`)
-    const more = partitions.length > namesMax ? ` and ${partitions.length - namesMax} more (--json lists all)` : ''
+    const names = partitions.slice(0, NAMES_MAX).map(({ topic, partition }) => `${topic}-${partition}`)
+    const more = partitions.length > NAMES_MAX ? ` and ${partitions.length - NAMES_MAX} more (--json lists all)` : ''
     return `- Records of ${names.join(', ')}${more}: ${risk}.`
   })
   return [

@@ -38,19 +38,19 @@ export interface BalancerOptions {
 }
 
 /** How often brokers report their log dirs, and how old a report may be when moves are planned. */
-const reportsEveryMs = 300_000
-const reportAgeMaxMs = 60_000
+const REPORTS_EVERY_MS = 300_000
+const REPORT_AGE_MAX_MS = 60_000
 /** How often to see whether there is something to do. */
-const roundEveryMs = 10_000
+const ROUND_EVERY_MS = 10_000
 /** Moves that end at about the same time are followed by others together. */
-const soonMs = 200
-const movesPerPlan = 100
+const SOON_MS = 200
+const MOVES_PER_PLAN = 100
 /** Each change makes clients look for the new leader. */
-const leadersPerPlan = 5
+const LEADERS_PER_PLAN = 5
 /** A broker that leaves gives up all its leaderships at once, as one that stops does: so many in a request. */
-const leadersAwayPerPlan = 1_000
+const LEADERS_AWAY_PER_PLAN = 1_000
 /** A plan for many partitions is made in turns of this length. */
-const turnMs = 3
+const TURN_MS = 3
 
 /** Carries out what the planner proposes, as long as this node is the active controller. */
 export class Balancer {
@@ -76,7 +76,7 @@ export class Balancer {
   }
 
   start(): void {
-    this.#roundAfter(roundEveryMs)
+    this.#roundAfter(ROUND_EVERY_MS)
   }
 
   stop(): void {
@@ -92,14 +92,14 @@ export class Balancer {
     if (foreign || delta.removedTopics.length + delta.brokers.length + delta.configs.length > 0) this.#isStale = true
     // The partition may have too few in sync now, and moves then wait.
     this.#isStale ||= delta.partitions.some(hasLostFollower)
-    if (ended || delta.configs.length > 0) this.#roundAfter(soonMs)
+    if (ended || delta.configs.length > 0) this.#roundAfter(SOON_MS)
   }
 
   /** What it does, and the moves that it would begin next if nothing were in the way. */
   async report(): Promise<BalanceReport> {
-    await this.#hearBrokers(reportAgeMaxMs)
+    await this.#hearBrokers(REPORT_AGE_MAX_MS)
     const cluster = this.#cluster()
-    const moves = await this.#inTurns(planMoves(cluster, { movesMax: movesPerPlan }))
+    const moves = await this.#inTurns(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
     const notes = moves.length > 0 ? [] : (await this.#inTurns(unevenSites(cluster))).map(explainUnevenSite)
     const stuck = await this.#stuck(cluster, moves)
     const reason = await this.#obstacle()
@@ -117,7 +117,7 @@ export class Balancer {
       for (const replica of await this.#inTurns(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
         // It moves to a worse rack or host in the end, and may be missing in a plan that is full.
-        const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === movesPerPlan
+        const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         stuck.push({
           topic: partition.topic,
@@ -167,17 +167,17 @@ export class Balancer {
       this.#options.logger.warn({ error }, 'Cannot balance the cluster now')
     }
     this.#busy = false
-    this.#roundAfter(this.#hasEnded ? soonMs : roundEveryMs)
+    this.#roundAfter(this.#hasEnded ? SOON_MS : ROUND_EVERY_MS)
   }
 
   async #balance(): Promise<void> {
-    await this.#hearBrokers(reportsEveryMs)
+    await this.#hearBrokers(REPORTS_EVERY_MS)
     await this.#giveUp()
     const hadEnded = this.#hasEnded
     this.#hasEnded = false
     if (!this.#isStale && this.#waiting.length > 0) return this.#beginMoves()
     if (!this.#isStale && !hadEnded) return
-    await this.#hearBrokers(reportAgeMaxMs)
+    await this.#hearBrokers(REPORT_AGE_MAX_MS)
     this.#isStale = false
     this.#waiting = []
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
@@ -191,17 +191,17 @@ export class Balancer {
       return
     }
     if (isAnyLeaving) await this.#moveLeadersAway(cluster)
-    const moves = await this.#inTurns(planMoves(cluster, { movesMax: movesPerPlan }))
+    const moves = await this.#inTurns(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
     this.#waiting = moves.filter(({ reason }) => mayBalance || reason.kind === 'leaving')
     this.#isStale ||= isAnyAway && this.#waiting.length === 0
     await this.#beginMoves()
     if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
-    await this.#changeLeaders(await this.#inTurns(planLeaders(cluster, { changesMax: leadersPerPlan })))
+    await this.#changeLeaders(await this.#inTurns(planLeaders(cluster, { changesMax: LEADERS_PER_PLAN })))
   }
 
   async #moveLeadersAway(cluster: BalanceCluster): Promise<void> {
-    for (let changed = leadersAwayPerPlan; changed === leadersAwayPerPlan;) {
-      const planned = await this.#inTurns(planLeadersAway(cluster, { changesMax: leadersAwayPerPlan }))
+    for (let changed = LEADERS_AWAY_PER_PLAN; changed === LEADERS_AWAY_PER_PLAN;) {
+      const planned = await this.#inTurns(planLeadersAway(cluster, { changesMax: LEADERS_AWAY_PER_PLAN }))
       changed = await this.#changeLeaders(planned)
     }
   }
@@ -315,7 +315,7 @@ export class Balancer {
     for (let startMs = clock.monotonicMs(); ;) {
       const step = work.next()
       if (step.done === true) return step.value
-      if (clock.monotonicMs() - startMs < turnMs) continue
+      if (clock.monotonicMs() - startMs < TURN_MS) continue
       await nextTurn({ scheduler })
       startMs = clock.monotonicMs()
     }

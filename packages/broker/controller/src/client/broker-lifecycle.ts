@@ -52,9 +52,9 @@ const lastingRefusals: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION
 ])
-const refusedRetryMs = 2_000
+const REFUSED_RETRY_MS = 2_000
 /** The heartbeat interval while the controller has to react: to unfence the broker, or to let it shut down. */
-const eagerIntervalMs = 50
+const EAGER_INTERVAL_MS = 50
 
 /** Keeps this broker registered with the active controller. */
 export class BrokerSession implements BrokerLifecycle {
@@ -195,7 +195,7 @@ export class BrokerSession implements BrokerLifecycle {
     if (!fenced) this.#becomeReady()
     if (mayShutDown) this.#shutdown?.(true)
     const eager = fenced || this.#shutdown !== undefined
-    this.#later(eager ? eagerIntervalMs : this.#options.heartbeatIntervalMs, () => this.#heartbeat())
+    this.#later(eager ? EAGER_INTERVAL_MS : this.#options.heartbeatIntervalMs, () => this.#heartbeat())
   }
 
   #compareClocks(controllerMs: number): void {
@@ -214,7 +214,7 @@ export class BrokerSession implements BrokerLifecycle {
     if (lastingRefusals.has(errorCode)) {
       this.#options.logger.error({ errorCode }, `the controller refuses this broker: ${errorMessage}`)
       this.#refuse(new Error(errorMessage))
-      this.#retryMs = refusedRetryMs
+      this.#retryMs = REFUSED_RETRY_MS
       return
     }
     this.#options.logger.warn({ errorCode }, `the controller refused: ${errorMessage}`)

@@ -1,7 +1,7 @@
 /** With a larger difference, timestamps, retention and lags in time are misleading. */
-const tellMs = 2_000
+const TELL_MS = 2_000
 /** The interval between two warnings. */
-const againMs = 10 * 60_000
+const AGAIN_MS = 10 * 60_000
 
 /** How far the clock of this host is ahead (negative: behind), and the uncertainty. */
 export interface Skew {
@@ -37,11 +37,11 @@ export class ClockSkew {
     if (askedMs === undefined || times.controllerMs === 0) return undefined
     const uncertainMs = (times.nowMs - askedMs) / 2
     const aheadMs = times.wallMs - uncertainMs - times.controllerMs
-    if (Math.abs(aheadMs) - uncertainMs < tellMs) {
+    if (Math.abs(aheadMs) - uncertainMs < TELL_MS) {
       this.#loggedMs = undefined
       return undefined
     }
-    if (this.#loggedMs !== undefined && times.nowMs - this.#loggedMs < againMs) return undefined
+    if (this.#loggedMs !== undefined && times.nowMs - this.#loggedMs < AGAIN_MS) return undefined
     this.#loggedMs = times.nowMs
     return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(uncertainMs) }
   }

@@ -48,7 +48,7 @@ export interface ControllerClientOptions {
 }
 
 /** The pause between two attempts while no leader is known. */
-const retryMs = 25
+const RETRY_MS = 25
 
 /** The largest message between brokers, less the overhead of the request. */
 const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
@@ -156,7 +156,7 @@ class RetryingControllerClient implements ControllerClient {
         last = `node ${controller} is not the active controller`
         if (answer.leaderId !== controller) hint = BrokerId(answer.leaderId)
       }
-      await leader.wait(Math.min(retryMs, Math.max(deadlineMs - clock.monotonicMs(), 0)))
+      await leader.wait(Math.min(RETRY_MS, Math.max(deadlineMs - clock.monotonicMs(), 0)))
     }
   }
 

@@ -3,7 +3,7 @@ import type { MetadataRecord, PartitionImage, PartitionRecord } from '@gregor/me
 import { ErrorCode } from '@gregor/protocol'
 import type { IsrChange, IsrChangeOutcome } from '../types.ts'
 import { handOver } from './hand-over.ts'
-import { type Operation, refusal, type Refusal, requestRecordsMax } from './outcome.ts'
+import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from './outcome.ts'
 import { movePartition } from './move-partition.ts'
 import { changePartition } from './partition-change.ts'
 import { inSlices } from './slices.ts'
@@ -57,8 +57,8 @@ function requestProblem(state: ControllerState, request: AlterPartitionRequest):
   }
   const keys = new Set(changes.map(({ topicId, partition }) => `${topicId} ${partition}`))
   if (keys.size < changes.length) return refusal(ErrorCode.INVALID_REQUEST, 'A partition is named twice')
-  if (changes.length <= requestRecordsMax) return undefined
-  return refusal(ErrorCode.INVALID_REQUEST, `At most ${requestRecordsMax} partitions change at a time`)
+  if (changes.length <= REQUEST_RECORDS_MAX) return undefined
+  return refusal(ErrorCode.INVALID_REQUEST, `At most ${REQUEST_RECORDS_MAX} partitions change at a time`)
 }
 
 interface OneOutcome {

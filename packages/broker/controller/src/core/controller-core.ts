@@ -17,7 +17,7 @@ import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
 /** After a longer gap between ticks the process did not run, and could not receive heartbeats: brokers are not at fault. */
-const tickGapMaxMs = 1_000
+const TICK_GAP_MAX_MS = 1_000
 
 /**
  * The decisions of the active controller. It runs ahead of the committed metadata, with its own image: `decide` calls an
@@ -102,7 +102,7 @@ export class ControllerCore {
     return (state, context) => {
       const { nowMs } = context
       const gapMs = nowMs - this.#lastTickMs
-      if (gapMs > tickGapMaxMs) state.sessions.shift(gapMs)
+      if (gapMs > TICK_GAP_MAX_MS) state.sessions.shift(gapMs)
       this.#lastTickMs = nowMs
       const silent = this.#silentBroker(nowMs)
       if (silent !== undefined) return this.fenceBroker(silent)(state, context)

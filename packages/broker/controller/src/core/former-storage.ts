@@ -6,7 +6,7 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
  * metadata remembers which leaderless partitions were waiting for the former storage. This is stored as configs of a resource type
  * that earlier versions keep without reading it, with one resource for each broker, storage and topic.
  */
-const resourceType = 1_021
+const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
 /** What the former storage had of a partition. It is still valid while the leader epoch is the same, because nobody has led since. */
@@ -24,7 +24,7 @@ type FormerReplicas = Record<number, FormerReplica>
 const nameOf = (broker: BrokerId, storageId: string, topicId: TopicId): string => `${broker} ${storageId} ${topicId}`
 
 function record(resourceName: string, replicas: FormerReplicas | undefined): ConfigRecord {
-  return { type: 'config', resourceType, resourceName, key, value: replicas && JSON.stringify(replicas) }
+  return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
 /** Remembers the partitions that wait for the storage of `former`, which is about to be replaced. */
@@ -52,7 +52,7 @@ export function recallStorage(
   const returned = new Map<string, FormerReplicas>()
   const forget: ConfigRecord[] = []
   for (const { type, name, values } of image.configResources()) {
-    if (type !== resourceType || !name.startsWith(`${broker} `)) continue
+    if (type !== RESOURCE_TYPE || !name.startsWith(`${broker} `)) continue
     const topicId = name.slice(name.lastIndexOf(' ') + 1) as TopicId
     const replicas = JSON.parse(values.get(key)!) as FormerReplicas
     const isBack = name === nameOf(broker, storageId, topicId)

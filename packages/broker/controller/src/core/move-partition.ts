@@ -7,13 +7,13 @@ import {
   replicasWhileMoving,
   smallerFactor
 } from '@gregor/metadata'
-import { requestRecordsMax } from './outcome.ts'
+import { REQUEST_RECORDS_MAX } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { allowsUnclean, topicRules, type TopicRules } from './topic-rules.ts'
 
 /** The level of gregor.version from which on all nodes can end a move. */
-export const movesLevel = 2
+export const MOVES_LEVEL = 2
 
 export interface Move {
   readonly partition: PartitionImage
@@ -80,7 +80,7 @@ export function completeMoves(state: ControllerState): MetadataRecord[] {
       if (partition === undefined) continue
       const move = { partition, reassignment, isr: partition.isr, rules: rules(partition.topic) }
       if (mayComplete(move)) records.push(...movePartition(state, move))
-      if (records.length >= requestRecordsMax) return records
+      if (records.length >= REQUEST_RECORDS_MAX) return records
     }
   }
   return records

@@ -5,7 +5,7 @@ import {
   type MetadataRecord,
   type MetadataStore,
   principalParts,
-  quotaResourceType,
+  QUOTA_RESOURCE_TYPE,
   QuotaRules
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
@@ -49,7 +49,7 @@ export class MutationQuotas {
   /** These records are replayed. */
   noteChanges(records: readonly MetadataRecord[]): void {
     const isQuota = (record: MetadataRecord): boolean =>
-      record.type === 'config' && record.resourceType === quotaResourceType
+      record.type === 'config' && record.resourceType === QUOTA_RESOURCE_TYPE
     if (records.some(isQuota)) this.#rules = undefined
   }
 
@@ -91,7 +91,7 @@ interface Change {
 }
 
 /** The longest wait that a response can name. */
-const waitMsMax = 2 ** 31 - 1
+const WAIT_MS_MAX = 2 ** 31 - 1
 
 /** What one request may change. */
 export class MutationAllowance {
@@ -114,7 +114,7 @@ export class MutationAllowance {
    * made, and they wait afterwards.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
-    const waitMs = Math.min(Math.ceil(this.#take(change)), waitMsMax)
+    const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)
     if (waitMs === 0) return undefined
     this.#waitMs = waitMs
     if (!this.#isStrict) return undefined

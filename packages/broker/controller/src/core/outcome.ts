@@ -19,20 +19,20 @@ export interface Outcome<Response> {
 }
 
 /** The most records that one request of a client may cause: they must fit into one entry of the metadata log. (As in Kafka.) */
-export const requestRecordsMax = 10_000
+export const REQUEST_RECORDS_MAX = 10_000
 
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
-export const sliceRecordsMax = 50
+export const SLICE_RECORDS_MAX = 50
 
 /**
  * Records in one entry of the metadata log; more records take several entries. A slice fits into one entry, even when its last
  * item is a topic with the maximum number of records.
  */
-export const entryRecordsMax = requestRecordsMax + sliceRecordsMax
+export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
 /** The index of the last entry for `records`, when the first is at `context.index`. */
 export function lastIndexOf(records: readonly MetadataRecord[], context: { readonly index: number }): number {
-  return context.index + Math.max(Math.ceil(records.length / entryRecordsMax), 1) - 1
+  return context.index + Math.max(Math.ceil(records.length / ENTRY_RECORDS_MAX), 1) - 1
 }
 
 /** An error of the Kafka protocol. */

@@ -1,13 +1,13 @@
 import type { BrokerId } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataRecord, PartitionImage } from '@gregor/metadata'
-import { requestRecordsMax } from './outcome.ts'
+import { REQUEST_RECORDS_MAX } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
 import { canLead, canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
 /** How long to wait after the last return to an ISR, so that leaderships move together. */
-const preferredReturnDelayMs = 1_000
+const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
 
@@ -30,7 +30,7 @@ export class PreferredLeaders {
   noteIsr(before: PartitionImage, after: Pick<PartitionImage, 'isr' | 'leader'>, nowMs: number): void {
     const preferred = before.replicas[0]!
     if (after.leader === preferred || before.isr.includes(preferred) || !after.isr.includes(preferred)) return
-    this.#returning.set(preferred, nowMs + preferredReturnDelayMs)
+    this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
 
   /** The records that move leaderships back now. */
@@ -59,7 +59,7 @@ function moveAll(state: ControllerState, brokers: readonly BrokerId[]): Metadata
       const topic = partitionRules(state.image, partition, rules(partition.topic), mayLead)
       const record = changePartition(partition, { preferred: true }, topic)
       if (record !== undefined) records.push(record)
-      if (records.length === requestRecordsMax) return records
+      if (records.length === REQUEST_RECORDS_MAX) return records
     }
   }
   return records

@@ -4,7 +4,7 @@ import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
 /** The size of a block of producer ids; unused ids are lost. (As in Kafka.) */
-const producerIdBlockSize = 1000
+const PRODUCER_ID_BLOCK_SIZE = 1000
 
 export interface AllocateProducerIdsRequest {
   readonly brokerId: BrokerId
@@ -26,7 +26,7 @@ export function allocateProducerIds(
   }
   const first = state.image.nextProducerId
   return {
-    records: [{ type: 'producerIds', nextProducerId: first + producerIdBlockSize }],
-    response: { ok: true, first: ProducerId(first), count: producerIdBlockSize }
+    records: [{ type: 'producerIds', nextProducerId: first + PRODUCER_ID_BLOCK_SIZE }],
+    response: { ok: true, first: ProducerId(first), count: PRODUCER_ID_BLOCK_SIZE }
   }
 }

@@ -1,9 +1,9 @@
 import type { MetadataRecord } from '@gregor/metadata'
-import { type Operation, requestRecordsMax, sliceRecordsMax } from './outcome.ts'
+import { type Operation, REQUEST_RECORDS_MAX, SLICE_RECORDS_MAX } from './outcome.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
 /** Items of a request that are decided in one turn of the event loop. */
-const sliceItemsMax = 16
+const SLICE_ITEMS_MAX = 16
 
 /** Decides one item of a request, which may cause at most `recordsLeft` records. */
 type DecideItem<Item> = (item: Item, recordsLeft: number) => readonly MetadataRecord[]
@@ -22,12 +22,12 @@ export interface LongRequest<Item, Response> {
  */
 export function inSlices<Item, Response>({ items, begin, response }: LongRequest<Item, Response>): Operation<Response> {
   let decided = 0
-  let recordsLeft = requestRecordsMax
+  let recordsLeft = REQUEST_RECORDS_MAX
   const next: Operation<Response> = (state, context) => {
     const decide = begin(state, context)
     const records: MetadataRecord[] = []
-    const end = Math.min(decided + sliceItemsMax, items.length)
-    while (decided < end && records.length < sliceRecordsMax) {
+    const end = Math.min(decided + SLICE_ITEMS_MAX, items.length)
+    while (decided < end && records.length < SLICE_RECORDS_MAX) {
       const caused = decide(items[decided++]!, recordsLeft)
       recordsLeft -= caused.length
       for (const record of caused) records.push(record)

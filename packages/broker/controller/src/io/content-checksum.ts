@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 
 /** Values begin with a checksum of the rest; this many bytes distinguish them. */
-const headBytes = 64
+const HEAD_BYTES = 64
 
 /**
  * A checksum of all keys and values of the metadata log. Each write stores the new sum: if an earlier write is lost or undone,
@@ -46,5 +46,5 @@ export class ContentChecksum {
 }
 
 function sumOf(key: string, value: Uint8Array): number {
-  return crc32(value.subarray(0, headBytes), crc32(key))
+  return crc32(value.subarray(0, HEAD_BYTES), crc32(key))
 }

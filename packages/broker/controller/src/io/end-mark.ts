@@ -14,12 +14,12 @@ export interface LogEnd {
 }
 
 /** Two lines of this length, written alternately: one of them is always complete. */
-const lineBytes = 64
+const LINE_BYTES = 64
 /** How long the mark may be only in the page cache, where it survives the process but not a power failure. */
-const syncAfterMs = 1_000
+const SYNC_AFTER_MS = 1_000
 
 /** Each write of the mark slows down the next sync of the log a little, so some are skipped in a burst. */
-const restMs = 5
+const REST_MS = 5
 
 /**
  * Stores in a separate file up to where the metadata log is durable, because LevelDB takes a damaged end of its log for one
@@ -76,9 +76,9 @@ export class EndMark {
       while (this.#next !== undefined) {
         const text = Buffer.from(textOf(this.#next), 'latin1')
         this.#next = undefined
-        await writeAt(this.#file.fd, text, this.#line * lineBytes)
+        await writeAt(this.#file.fd, text, this.#line * LINE_BYTES)
         this.#line = 1 - this.#line
-        await pause(restMs)
+        await pause(REST_MS)
       }
     } catch (error) {
       this.#note(error)
@@ -86,7 +86,7 @@ export class EndMark {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined
       this.#file.datasync().catch((error: unknown) => this.#note(error))
-    }, syncAfterMs).unref()
+    }, SYNC_AFTER_MS).unref()
   }
 
   /** A mark may stay behind for a while when the disk is full: it is still true. */
@@ -122,7 +122,7 @@ async function linesOf(path: string): Promise<Line[]> {
     throw error
   })
   return [0, 1].flatMap((line) => {
-    const end = parse(content.slice(line * lineBytes, (line + 1) * lineBytes))
+    const end = parse(content.slice(line * LINE_BYTES, (line + 1) * LINE_BYTES))
     return end === undefined ? [] : [{ line, end }]
   })
 }
@@ -134,7 +134,7 @@ function newest(lines: readonly Line[]): Line | undefined {
 /** As "write 12, entry 40, checksum 1a2b3c4d", padded with spaces. */
 function textOf({ sequence, index }: LogEnd): string {
   const text = `write ${sequence}, entry ${index}, checksum `
-  return `${text}${crc32(text).toString(16)}`.padEnd(lineBytes - 1) + '\n'
+  return `${text}${crc32(text).toString(16)}`.padEnd(LINE_BYTES - 1) + '\n'
 }
 
 function parse(line: string): LogEnd | undefined {

@@ -44,7 +44,7 @@ export interface LevelRaftStorageOptions {
 }
 
 /** Version 2 has the origin. Versions of Gregor without seals ignore it. */
-const formatVersion = 2
+const FORMAT_VERSION = 2
 const keys = {
   format: 'format',
   origin: 'origin',
@@ -66,7 +66,7 @@ interface Content {
 const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot: undefined, entries: [] }
 
 /** A node that cannot write its metadata log for longer than this ends, so that another controller takes over. */
-const shortageMsMax = 10_000
+const SHORTAGE_MS_MAX = 10_000
 
 /**
  * Raft state in LevelDB, whose log is synced with each write that has to be durable. With `retry` a write waits for a while
@@ -186,7 +186,7 @@ class LevelRaftStorage implements RaftStorage {
 
   #whileShort<Value>(work: () => Promise<Value>): Promise<Value> {
     if (this.#retry === undefined) return work()
-    this.#retry.waitUpTo(shortageMsMax)
+    this.#retry.waitUpTo(SHORTAGE_MS_MAX)
     return this.#retry.run(this.#options.folder, work)
   }
 
@@ -303,9 +303,9 @@ class LevelRaftStorage implements RaftStorage {
   #checkFormat(stored: Uint8Array): void {
     const { folder, nodeId } = this.#options
     const { version, nodeId: owner } = JSON.parse(Buffer.from(stored).toString()) as { version: number; nodeId: number }
-    if (version !== formatVersion) {
+    if (version !== FORMAT_VERSION) {
       throw new RaftStorageError(
-        `the metadata log in ${folder} has format ${version}, but this version supports ${formatVersion}: start the version of Gregor that wrote it, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
+        `the metadata log in ${folder} has format ${version}, but this version supports ${FORMAT_VERSION}: start the version of Gregor that wrote it, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
       )
     }
     if (owner !== nodeId) {
@@ -316,7 +316,7 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   #putOrigin(origin: QuorumOrigin, batch: Batch): void {
-    const format = Buffer.from(JSON.stringify({ version: formatVersion, nodeId: this.#options.nodeId }))
+    const format = Buffer.from(JSON.stringify({ version: FORMAT_VERSION, nodeId: this.#options.nodeId }))
     this.#put(keys.format, format, batch)
     this.#put(keys.origin, encodeOrigin(origin), batch)
   }

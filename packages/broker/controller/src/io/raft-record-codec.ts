@@ -3,15 +3,15 @@ import type { Entry, EntryKind, HardState, Snapshot, SnapshotMeta } from 'raft-t
 import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin } from '../raft/raft-storage.ts'
 
 /** Every stored value starts with the CRC-32 of the rest. */
-const crcBytes = 4
-const termBytes = 6
+const CRC_BYTES = 4
+const TERM_BYTES = 6
 const kinds: readonly EntryKind[] = ['normal', 'config', 'empty']
 
 /** Value of an entry: kind (1 byte), term (6), data. Its key is its index. */
 export function encodeEntry({ kind, term, data }: Entry): Buffer {
-  const head = Buffer.alloc(1 + termBytes)
+  const head = Buffer.alloc(1 + TERM_BYTES)
   head.writeUInt8(kinds.indexOf(kind), 0)
-  head.writeUIntBE(term, 1, termBytes)
+  head.writeUIntBE(term, 1, TERM_BYTES)
   return sealed([head, data])
 }
 
@@ -19,7 +19,7 @@ export function decodeEntry(index: number, value: Uint8Array): Entry {
   const body = unsealed(value, `entry ${index}`)
   const kind = kinds[body.readUInt8(0)]
   if (kind === undefined) throw new RaftStorageError(`entry ${index} has a type that this version does not know`)
-  return { index, kind, term: body.readUIntBE(1, termBytes), data: body.subarray(1 + termBytes) }
+  return { index, kind, term: body.readUIntBE(1, TERM_BYTES), data: body.subarray(1 + TERM_BYTES) }
 }
 
 export function encodeHardState(state: HardState): Buffer {
@@ -75,15 +75,15 @@ export function decodeSnapshot(value: Uint8Array): Snapshot {
 }
 
 function sealed(parts: readonly Uint8Array[]): Buffer {
-  const value = Buffer.concat([Buffer.alloc(crcBytes), ...parts])
-  value.writeUInt32BE(crc32(value.subarray(crcBytes)), 0)
+  const value = Buffer.concat([Buffer.alloc(CRC_BYTES), ...parts])
+  value.writeUInt32BE(crc32(value.subarray(CRC_BYTES)), 0)
   return value
 }
 
 function unsealed(value: Uint8Array, what: string): Buffer {
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  const body = bytes.subarray(crcBytes)
-  if (bytes.length < crcBytes || bytes.readUInt32BE(0) !== crc32(body)) {
+  const body = bytes.subarray(CRC_BYTES)
+  if (bytes.length < CRC_BYTES || bytes.readUInt32BE(0) !== crc32(body)) {
     throw new DamagedRaftLogError(`${what} of the metadata log is damaged: its checksum is wrong`)
   }
   return body

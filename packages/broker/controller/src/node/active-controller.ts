@@ -12,7 +12,7 @@ import {
 import { encodeMetadataBatch, type BrokerRegistration, type MetadataRecord, type QuorumMember } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ControllerCore } from '../core/controller-core.ts'
-import { entryRecordsMax, type Operation, refusal, type Refusal } from '../core/outcome.ts'
+import { ENTRY_RECORDS_MAX, type Operation, refusal, type Refusal } from '../core/outcome.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 
 export interface ActiveControllerOptions {
@@ -30,13 +30,13 @@ export type RunResult<Response> =
   | { readonly ok: false; readonly refusal: Refusal }
 
 /** The interval for checking timeouts and pending elections. */
-const tickMs = 200
+const TICK_MS = 200
 
 /**
  * Slices of a long request that may wait for their commit at a time. With only one, thousands of partitions would take as many
  * round trips and syncs, and would stay out of sync for that long after a restart.
  */
-const slicesAheadMax = 100
+const SLICES_AHEAD_MAX = 100
 
 /** One leadership of the quorum: runs operations in order, and answers them when they are committed. */
 export class ActiveController {
@@ -78,7 +78,7 @@ export class ActiveController {
       uncommitted.push(outcome)
       // They are committed in order, so the last one is enough.
       const awaited =
-        rest === undefined ? outcome : uncommitted.length > slicesAheadMax ? uncommitted.shift() : undefined
+        rest === undefined ? outcome : uncommitted.length > SLICES_AHEAD_MAX ? uncommitted.shift() : undefined
       if (awaited !== undefined && (await awaited) !== 'committed') return notController()
       if (rest === undefined) {
         operationSeconds.observe((clock.monotonicMs() - startMs) / 1000)
@@ -155,7 +155,7 @@ export class ActiveController {
 
   #tickLater(): void {
     const { scheduler, clock } = this.#options
-    this.#timer = scheduler.after(untilBeat(clock, tickMs), () => {
+    this.#timer = scheduler.after(untilBeat(clock, TICK_MS), () => {
       this.#tickLater()
       void this.#tick()
     })
@@ -172,8 +172,8 @@ export class ActiveController {
 
 function chunked(records: readonly MetadataRecord[]): (readonly MetadataRecord[])[] {
   const chunks: (readonly MetadataRecord[])[] = []
-  for (let from = 0; from < records.length; from += entryRecordsMax) {
-    chunks.push(records.slice(from, from + entryRecordsMax))
+  for (let from = 0; from < records.length; from += ENTRY_RECORDS_MAX) {
+    chunks.push(records.slice(from, from + ENTRY_RECORDS_MAX))
   }
   return chunks
 }

@@ -1,5 +1,5 @@
 import { NO_BROKER, type BrokerId } from '@gregor/base'
-import { type MetadataRecord, quotaResourceType, scramResourceType, tokenResourceType } from '@gregor/metadata'
+import { type MetadataRecord, QUOTA_RESOURCE_TYPE, SCRAM_RESOURCE_TYPE, TOKEN_RESOURCE_TYPE } from '@gregor/metadata'
 import type { Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
@@ -24,7 +24,7 @@ export function notingBrokers<Response>(operation: Operation<Response>): {
 
 const nobody: readonly BrokerId[] = []
 
-const ofSecurityTypes: ReadonlySet<number> = new Set([quotaResourceType, scramResourceType, tokenResourceType])
+const ofSecurityTypes: ReadonlySet<number> = new Set([QUOTA_RESOURCE_TYPE, SCRAM_RESOURCE_TYPE, TOKEN_RESOURCE_TYPE])
 
 function concerned({ image }: ControllerState, record: MetadataRecord): readonly BrokerId[] {
   if (record.type === 'partition') {

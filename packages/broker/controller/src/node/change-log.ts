@@ -2,14 +2,14 @@ import { NO_BROKER, type Logger } from '@gregor/base'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 
 /** When a batch has more changes of one kind, they are logged as one line. */
-const linesMax = 20
+const LINES_MAX = 20
 
 /** Logs the decisions of the active controller: one line for each change of a leader or ISR, and for each fenced broker. */
 export function logDelta(logger: Logger, delta: MetadataDelta, image: MetadataImage): void {
   logBrokers(logger, delta, image)
   logTopics(logger, delta, image)
   const changed = delta.partitions.filter((change) => change.before !== undefined)
-  if (changed.length <= linesMax) {
+  if (changed.length <= LINES_MAX) {
     for (const { before, after } of changed) logPartition(logger, before!, after)
     return
   }
@@ -21,13 +21,13 @@ export function logDelta(logger: Logger, delta: MetadataDelta, image: MetadataIm
 
 function logTopics(logger: Logger, delta: MetadataDelta, image: MetadataImage): void {
   const { removedTopics } = delta
-  if (removedTopics.length > linesMax) {
-    const names = removedTopics.slice(0, linesMax).map(({ name }) => name)
+  if (removedTopics.length > LINES_MAX) {
+    const names = removedTopics.slice(0, LINES_MAX).map(({ name }) => name)
     logger.info({ topics: removedTopics.length, first: names }, 'topics deleted')
   } else for (const { id, name } of removedTopics) logger.info({ topic: name, topicId: id }, 'topic deleted')
   const partitions = delta.partitions.filter(({ before }) => before === undefined)
   const created = new Set(partitions.map(({ after }) => after.topic))
-  if (created.size > linesMax) {
+  if (created.size > LINES_MAX) {
     logger.info({ topics: created.size, partitions: partitions.length }, 'partitions created')
     return
   }

@@ -293,7 +293,7 @@ class Node implements ControllerNode {
     this.#membership.stop()
     if (this.isActive && this.#raft.confState!.voters.length > 1) {
       this.#raft.handOver()
-      await this.#tracker.wait(handOverWaitMs)
+      await this.#tracker.wait(HAND_OVER_WAIT_MS)
     }
     await this.#raft.stop()
     this.#book.close()
@@ -478,7 +478,7 @@ class Node implements ControllerNode {
 }
 
 /** How long a stopping leader waits for its successor. */
-const handOverWaitMs = 1_000
+const HAND_OVER_WAIT_MS = 1_000
 
 function registrationOf(
   self: { readonly nodeId: BrokerId; readonly incarnationId: string; readonly rack: string | undefined },

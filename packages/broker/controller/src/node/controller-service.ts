@@ -35,7 +35,7 @@ export interface ControllerServiceOptions {
 }
 
 /** How long a response waits for the brokers that must have applied the change. */
-const servedWaitMs = 1_000
+const SERVED_WAIT_MS = 1_000
 
 /** Serves the unary RPCs of the controller. */
 export class ControllerService {
@@ -146,7 +146,7 @@ export class ControllerService {
     const result = await active.run(awaited.operation)
     if (!result.ok) return this.refused(result.refusal)
     if (result.response !== undefined) return this.refused(result.response)
-    if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, servedWaitMs)
+    if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, SERVED_WAIT_MS)
     return { leaderId: NO_BROKER }
   }
 
@@ -180,7 +180,7 @@ export class ControllerService {
       const awaited = notingBrokers(allowance === undefined ? operation : withAllowance(allowance, operation))
       const result = await active.run(awaited.operation)
       if (!result.ok) return this.refused(result.refusal)
-      if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, servedWaitMs)
+      if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, SERVED_WAIT_MS)
       const throttleTimeMs = allowance?.waitMs ?? 0
       const response = throttleTimeMs === 0 ? result.response : { ...(result.response as object), throttleTimeMs }
       return { leaderId: NO_BROKER, forward: { body: admin.encode(response, apiVersion) } }

@@ -59,7 +59,7 @@ export class QuorumAdmin {
     if (listeners.length === 0) return refusal(ErrorCode.INVALID_REQUEST, 'The listeners of the voter are missing')
     const refused = this.#otherCluster(clusterId) ?? (await this.#options.changes.addVoter(active, key))
     if (refused !== undefined || !ackWhenCommitted) return refused
-    if (await this.#options.changes.votes(key.nodeId, timeoutMs > 0 ? timeoutMs : defaultTimeoutMs)) return undefined
+    if (await this.#options.changes.votes(key.nodeId, timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS)) return undefined
     const message = `Node ${voterId} has not caught up within ${timeoutMs} ms. It becomes a voter when it has`
     return refusal(ErrorCode.REQUEST_TIMED_OUT, message)
   }
@@ -79,7 +79,7 @@ export class QuorumAdmin {
 }
 
 /** The default when a client gives no timeout. */
-const defaultTimeoutMs = 10_000
+const DEFAULT_TIMEOUT_MS = 10_000
 const badKey = refusal(ErrorCode.INVALID_REQUEST, 'Name the voter by its node id and directory id')
 
 function voterKey(voterId: number, directoryId: string): VoterKey | undefined {

@@ -29,9 +29,9 @@ export interface QuorumChangesOptions {
 }
 
 /** How long a membership change may wait for another one, or for its commit. */
-const changeWaitMs = 10_000
+const CHANGE_WAIT_MS = 10_000
 /** The interval for checking whether another change has finished. */
-const lookAgainMs = 20
+const LOOK_AGAIN_MS = 20
 /** How long a member with another folder may take to answer; a slow one gets more time while the new one waits. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
@@ -86,7 +86,7 @@ export class QuorumChanges {
   /** A leader does not remove itself, because the response would be lost: its successor handles the repeated request. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
-    const deadlineMs = clock.monotonicMs() + changeWaitMs
+    const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
     while (raft.isActive) {
       if (clock.monotonicMs() >= deadlineMs) {
         return refusal(
@@ -138,7 +138,7 @@ export class QuorumChanges {
     // A new leader has not heard from any node yet, but brokers that do not answer are being probed.
     if (this.#options.image.brokers.get(nodeId)?.fenced === true) return false
     const member = this.#options.raft.status?.members.find(({ id }) => id === nodeId)
-    return member !== undefined && member.ticksSinceHeard <= livingTicksMax
+    return member !== undefined && member.ticksSinceHeard <= LIVING_TICKS_MAX
   }
 
   #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
@@ -155,7 +155,7 @@ export class QuorumChanges {
   /** Takes one step after the other until none is left. */
   async #run(active: ActiveController, next: (view: QuorumView) => MembershipStep): Promise<Refusal | undefined> {
     const { clock, image, raft, logger } = this.#options
-    const deadlineMs = clock.monotonicMs() + changeWaitMs
+    const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
     while (clock.monotonicMs() < deadlineMs) {
       if (image.quorumMembers.size === 0 || raft.confState!.votersOutgoing.length > 0) {
         // The members are about to be recorded, or a change is incomplete.
@@ -205,7 +205,7 @@ export class QuorumChanges {
   async #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
     let cancel = (): void => {}
     const late = new Promise<undefined>((resolve) => {
-      const timer = this.#options.scheduler.after(changeWaitMs, () => resolve(undefined))
+      const timer = this.#options.scheduler.after(CHANGE_WAIT_MS, () => resolve(undefined))
       cancel = () => timer.cancel()
     })
     try {
@@ -216,12 +216,12 @@ export class QuorumChanges {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => this.#options.scheduler.after(lookAgainMs, resolve))
+    return new Promise((resolve) => this.#options.scheduler.after(LOOK_AGAIN_MS, resolve))
   }
 }
 
 /** A member that was heard from within this many ticks is alive: an election timeout of 20 ticks has several heartbeats. */
-const livingTicksMax = 20
+const LIVING_TICKS_MAX = 20
 
 function notController(): Refusal {
   const message = `${errorInfo(ErrorCode.NOT_CONTROLLER).name}: this node is no longer the active controller`

@@ -1,6 +1,6 @@
 import { BrokerId } from '@gregor/base'
 import type { MetadataImage, QuorumMember } from '@gregor/metadata'
-import { anyNode, type PeerAddress, type PeerConnection, PeerPool, type Peers } from '@gregor/rpc'
+import { ANY_NODE, type PeerAddress, type PeerConnection, PeerPool, type Peers } from '@gregor/rpc'
 
 export interface AddressBookOptions {
   readonly nodeId: BrokerId
@@ -25,7 +25,7 @@ export class AddressBook {
     this.#options = options
     const { peers, bootstrapServers } = options
     this.#pool = new PeerPool(peers)
-    this.bootstrapConnections = bootstrapServers.map((server) => peers.connect({ ...server, nodeId: anyNode }))
+    this.bootstrapConnections = bootstrapServers.map((server) => peers.connect({ ...server, nodeId: ANY_NODE }))
   }
 
   /** Every other node that may be a member of the quorum, or may know it. */

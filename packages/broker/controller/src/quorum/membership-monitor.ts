@@ -28,7 +28,7 @@ export interface MembershipMonitorOptions {
 /** A member that has had no leader in several checks asks whether it is still a member. */
 const leaderCheck = { everyMs: 1_000, looks: 3 }
 /** While there is no leader, every so many rounds of questions log a warning: about once a minute. */
-const roundsPerWarning = 20
+const ROUNDS_PER_WARNING = 20
 
 /** Keeps this node a working member of the quorum: it votes when it may, its address is known, and it has a leader. */
 export class MembershipMonitor {
@@ -169,7 +169,7 @@ export class MembershipMonitor {
     if (raft.leaderId !== noNode) return
     const voters = raft.confState!.voters.map(BrokerId)
     const why = whyQuorumIsLost(image, voters, states)
-    const isDue = ++this.#leaderlessRounds % roundsPerWarning === 0
+    const isDue = ++this.#leaderlessRounds % ROUNDS_PER_WARNING === 0
     if (why !== undefined && (isDue || why !== this.#whyLost))
       logger.error({ voters }, `the quorum has no leader: ${why}`)
     else if (isDue) {

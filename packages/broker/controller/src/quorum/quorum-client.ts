@@ -1,6 +1,6 @@
 import { addressText, BrokerId, NO_BROKER, type Logger } from '@gregor/base'
 import {
-  anyNode,
+  ANY_NODE,
   type AppliedMetadata,
   PeerError,
   type CallRequestInput,
@@ -30,13 +30,13 @@ export interface QuorumClientOptions {
   readonly onHeard?: (state: QuorumState) => void
 }
 
-const stateDeadlineMs = 1_000
+const STATE_DEADLINE_MS = 1_000
 /** An active controller commits up to three changes before it admits a node. */
-const joinDeadlineMs = 12_000
+const JOIN_DEADLINE_MS = 12_000
 /** The metadata of a large cluster has megabytes. */
-const recordsDeadlineMs = 30_000
+const RECORDS_DEADLINE_MS = 30_000
 /** Different refusals to remember. */
-const refusalsMax = 20
+const REFUSALS_MAX = 20
 
 /** Asks the other nodes of the quorum for their state, and remembers their answers. */
 export class QuorumClient {
@@ -78,9 +78,9 @@ export class QuorumClient {
     // Known members are asked by their ids. But an address that was learned from a bootstrap server may have led to the wrong node.
     const asksServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
-      ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), stateDeadlineMs))),
+      ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), STATE_DEADLINE_MS))),
       ...(asksServers ? book.bootstrapConnections : []).map(async (connection) => {
-        const id = hear(await this.#askBy(connection, this.#stateRequest(), stateDeadlineMs))
+        const id = hear(await this.#askBy(connection, this.#stateRequest(), STATE_DEADLINE_MS))
         if (id !== undefined) book.learn({ ...connection.address, nodeId: id })
       })
     ])
@@ -93,7 +93,7 @@ export class QuorumClient {
     const { bootstrapConnections } = this.#options.book
     const found = await Promise.all(
       bootstrapConnections.map(async (connection): Promise<QuorumMember | undefined> => {
-        const answer = await this.#askBy(connection, this.#stateRequest(), stateDeadlineMs)
+        const answer = await this.#askBy(connection, this.#stateRequest(), STATE_DEADLINE_MS)
         if (answer?.quorumState === undefined) return undefined
         const { host, port } = connection.address
         return { nodeId: BrokerId(answer.quorumState.nodeId), directoryId: '', host, port, voter: true }
@@ -117,24 +117,24 @@ export class QuorumClient {
     request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
   ): Promise<CallResponse | undefined> {
     const { nodeId, directoryId, address } = this.#options
-    return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, joinDeadlineMs)
+    return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, JOIN_DEADLINE_MS)
   }
 
   /** Asks a node for its copy of Apache Kafka's metadata; undefined = there was no answer, or it has none. */
   async askKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
-    const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), recordsDeadlineMs)
+    const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.kafkaMetadata?.records
   }
 
   /** Asks a node for the metadata that it has applied; undefined = there was no response. */
   async askAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
-    const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), recordsDeadlineMs)
+    const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.appliedMetadata
   }
 
   /** Tells a node the address of this one before messages are sent to it. */
   introduce(connection: PeerConnection): void {
-    connection.call(this.#stateRequest(), { deadlineMs: stateDeadlineMs }).then(
+    connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
       (answer) => answer.quorumState && this.#options.onHeard?.(stateOf(answer.quorumState)),
       () => {}
     )
@@ -194,7 +194,7 @@ export class QuorumClient {
    * notices.
    */
   #logRefusal(place: object, message: string): void {
-    if (this.#told.has(message) || this.#told.size >= refusalsMax) return
+    if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
     this.#told.add(message)
     this.#options.logger.warn(place, `another node of the quorum refuses this one: ${message}`)
   }
@@ -226,5 +226,5 @@ function memberOf({ nodeId, ...member }: QuorumNode): QuorumMember {
 
 /** By its id, or by its address while that is unknown. */
 function failureKey({ nodeId, ...address }: PeerAddress): string {
-  return nodeId === anyNode ? addressText(address) : String(nodeId)
+  return nodeId === ANY_NODE ? addressText(address) : String(nodeId)
 }

@@ -16,7 +16,7 @@ import {
   supportedFeatures
 } from '@gregor/metadata'
 import {
-  anyNode,
+  ANY_NODE,
   type PeerAddress,
   type PeerConnection,
   type PeerIdentity,
@@ -339,5 +339,5 @@ export class QuorumMembership {
 }
 
 function placeOf({ nodeId, ...address }: PeerAddress): string {
-  return `${nodeId === anyNode ? '' : `${nodeId}@`}${addressText(address)}`
+  return `${nodeId === ANY_NODE ? '' : `${nodeId}@`}${addressText(address)}`
 }

@@ -51,7 +51,7 @@ export interface RecoveryPlan {
 }
 
 /** A node may have several addresses, of which each round tries one, and responses may name further nodes. */
-const rounds = 3
+const ROUNDS = 3
 
 /** Asks the other nodes what they have, and plans to make this node the only voter. Changes nothing. The error says why not. */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
@@ -67,7 +67,7 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
   const client = new QuorumClient({ nodeId, directoryId: origin.directoryId, address: () => address, book, logger })
   try {
     const states = new Map<BrokerId, QuorumState>()
-    for (let round = 0; round < rounds; round++) for (const [id, state] of await client.askAll()) states.set(id, state)
+    for (let round = 0; round < ROUNDS; round++) for (const [id, state] of await client.askAll()) states.set(id, state)
     const leader = [...states.values()].find(({ leads }) => leads)
     if (leader !== undefined) {
       return err(`the quorum works, and node ${leader.nodeId} leads it. Start this node: it joins by itself`)

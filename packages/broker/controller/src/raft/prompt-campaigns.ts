@@ -6,11 +6,11 @@ import { noNode, type NodeId } from 'raft-ts'
  * 40 ms more for each turn. Later attempts are random: after 20 to 180 ms, and then twice as long each time. This gives slow
  * disks and links the time that they need, and members do not abort their own campaigns.
  */
-const attemptsMax = 5
+const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
 const nextMs = { least: 10, spread: 80 }
 /** A member that has voted for another waits as long as after this many attempts. */
-const makeWayAfter = 3
+const MAKE_WAY_AFTER = 3
 
 export interface PromptCampaignsOptions {
   readonly id: NodeId
@@ -45,7 +45,7 @@ export class PromptCampaigns {
 
   /** Another member got this one's vote and will probably lead soon: a competing campaign would only delay that. */
   makeWay(): void {
-    if (this.#next !== undefined) this.#schedule(Math.max(this.#tried, makeWayAfter))
+    if (this.#next !== undefined) this.#schedule(Math.max(this.#tried, MAKE_WAY_AFTER))
   }
 
   cancel(): void {
@@ -57,7 +57,7 @@ export class PromptCampaigns {
     const { scheduler, random, hasLeader, campaign } = this.#options
     this.cancel()
     this.#tried = tried
-    if (tried >= attemptsMax) return
+    if (tried >= ATTEMPTS_MAX) return
     const delayMs =
       tried === 0
         ? firstMs.least + firstMs.turn * this.#turn() + random.int(firstMs.spread)

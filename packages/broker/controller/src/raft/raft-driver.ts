@@ -88,14 +88,14 @@ export interface RaftDriverOptions {
  * Entries that are kept before a snapshot, so that a member with a small lag needs no snapshot: at most this many, and no more
  * bytes than trigger the next snapshot.
  */
-const entriesKeptMax = 1_000
+const ENTRIES_KEPT_MAX = 1_000
 /**
  * Committed bytes that are applied in one turn of the event loop: some hundreds of records, but at least one entry. A member
  * that is behind by thousands of topics still answers others in between.
  */
-const applyingBytesMax = 2 * 1024
+const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is silent, not just slow. */
-const heartbeatsMissedMin = 3
+const HEARTBEATS_MISSED_MIN = 3
 
 /** Why a membership change was not accepted; 'pending': another one is in progress, so ask again. */
 export type ChangeRefusal = 'notLeader' | 'pending' | 'invalid'
@@ -176,7 +176,7 @@ export class RaftDriver {
       random: chance,
       ...times,
       voting: !joining,
-      applyingBytesMax
+      applyingBytesMax: APPLYING_BYTES_MAX
     })
     this.#soft = { leaderId: noNode, role: 'follower', term: this.#node.position().term }
     this.#voting = !joining
@@ -380,7 +380,7 @@ export class RaftDriver {
     const { timing, id } = this.#options
     const { leaderId } = this.#soft
     if (this.#stopped || leaderId === noNode || leaderId === id) return
-    if (this.#ticksWithoutLeader < heartbeatsMissedMin * timing.heartbeatTicks * this.#liveness.patience()) return
+    if (this.#ticksWithoutLeader < HEARTBEATS_MISSED_MIN * timing.heartbeatTicks * this.#liveness.patience()) return
     this.#replaceLeader()
     this.#pump()
   }
@@ -491,7 +491,7 @@ export class RaftDriver {
     const { snapshotIntervalBytes } = this.#options
     const first = this.#log.firstIndex()
     let kept = 0
-    for (let bytes = 0; kept < entriesKeptMax && this.#appliedIndex - kept >= first; kept++) {
+    for (let bytes = 0; kept < ENTRIES_KEPT_MAX && this.#appliedIndex - kept >= first; kept++) {
       const index = this.#appliedIndex - kept
       bytes += totalBytes(this.#log.entries(index, index + 1, Number.MAX_SAFE_INTEGER))
       if (bytes > snapshotIntervalBytes) break

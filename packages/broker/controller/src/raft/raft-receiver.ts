@@ -2,7 +2,7 @@ import type { RaftBatch } from '@gregor/rpc'
 import { type RaftMessage, SnapshotAssembler } from 'raft-ts'
 
 /** Far larger than any snapshot of the metadata; incomplete ones use memory only for the bytes received. */
-const snapshotBytesMax = 2 * 1024 ** 3
+const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 
 /** The content of a batch. */
 export interface Received {
@@ -15,7 +15,7 @@ export interface Received {
 export class RaftReceiver {
   readonly #assembler: SnapshotAssembler
 
-  constructor(options: { readonly snapshotBytesMax: number } = { snapshotBytesMax }) {
+  constructor(options: { readonly snapshotBytesMax: number } = { snapshotBytesMax: SNAPSHOT_BYTES_MAX }) {
     this.#assembler = new SnapshotAssembler(options)
   }
 

@@ -2,13 +2,13 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { RaftTiming } from './raft-driver.ts'
 
 /** Ticks in an election timeout: enough to spread elections, and few enough for an idle process. */
-const ticksPerElection = 10
+const TICKS_PER_ELECTION = 10
 const tickMs = { least: 10, most: 100 }
 
 /** The timing of Raft for an election timeout in milliseconds. A broken connection starts an election earlier. */
 export function raftTiming(values: Pick<BrokerConfigValues, 'controller.quorum.election.timeout.ms'>): RaftTiming {
   const electionMs = values['controller.quorum.election.timeout.ms']
-  const tick = Math.min(Math.max(Math.floor(electionMs / ticksPerElection), tickMs.least), tickMs.most)
+  const tick = Math.min(Math.max(Math.floor(electionMs / TICKS_PER_ELECTION), tickMs.least), tickMs.most)
   const electionTicks = Math.max(Math.ceil(electionMs / tick), 5)
   // An election timeout has several heartbeats, so that one may be lost or late.
   return { tickMs: tick, electionTicks, heartbeatTicks: Math.max(Math.floor(electionTicks / 5), 1) }

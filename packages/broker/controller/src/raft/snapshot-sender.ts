@@ -2,7 +2,7 @@ import type { PeerStream, RaftBatch, SnapshotChunkMessage } from '@gregor/rpc'
 import { snapshotChunks, type SnapshotMessage } from 'raft-ts'
 
 /** Small enough that a heartbeat never waits long for the connection. */
-const chunkBytesMax = 1024 * 1024
+const CHUNK_BYTES_MAX = 1024 * 1024
 
 export interface SnapshotSenderOptions {
   /** A stream for the snapshot only, so that other messages do not wait behind it. */
@@ -60,5 +60,5 @@ export class SnapshotSender {
 
 function* chunkMessages(message: SnapshotMessage): Generator<SnapshotChunkMessage, void> {
   const { from, to, term } = message
-  for (const chunk of snapshotChunks(message, chunkBytesMax)) yield { type: 'snapshotChunk', from, to, term, chunk }
+  for (const chunk of snapshotChunks(message, CHUNK_BYTES_MAX)) yield { type: 'snapshotChunk', from, to, term, chunk }
 }

@@ -1,6 +1,6 @@
 import { BrokerId } from '@gregor/base'
 import { MetadataStore, type MetadataRecord } from '@gregor/metadata'
-import { anyNode, type PeerAddress, type PeerConnection, type Peers } from '@gregor/rpc'
+import { ANY_NODE, type PeerAddress, type PeerConnection, type Peers } from '@gregor/rpc'
 import { expect, test } from '@jest/globals'
 import { AddressBook } from '../../src/quorum/address-book.ts'
 
@@ -77,7 +77,7 @@ test('contacts are all others that are known, and there is a connection to each 
     bootstrapServers
   })
   expect(joiner.bootstrapConnections.map(({ address }) => address)).toEqual([
-    { nodeId: anyNode, host: 'server', port: 9 }
+    { nodeId: ANY_NODE, host: 'server', port: 9 }
   ])
   joiner.close()
   book.close()

@@ -1,6 +1,6 @@
 import type { Scheduler } from '@gregor/base'
 import {
-  anyNode,
+  ANY_NODE,
   CallRequest,
   CallResponse,
   PeerError,
@@ -81,7 +81,7 @@ export class MemoryNetwork {
   }
 
   #connection(from: Process, address: PeerAddress): PeerConnection {
-    const to = address.nodeId === anyNode ? address.port - firstPort : address.nodeId
+    const to = address.nodeId === ANY_NODE ? address.port - firstPort : address.nodeId
     // A killed process may still run in this one; nobody hears it.
     const lives = (): boolean => this.#processes.get(from.identity.nodeId) === from
     const passes = (): boolean => lives() && !this.#cut.has(way(from.identity.nodeId, to))

@@ -9,9 +9,9 @@ export interface RightUse {
   readonly atMs: number
 }
 
-const keptMs = 3_600_000
+const KEPT_MS = 3_600_000
 /** Clients choose the names, so it is their length that is bounded. */
-const charactersMax = 1 << 20
+const CHARACTERS_MAX = 1 << 20
 
 /** The rights that clients used in the last hour. They tell who would be hurt if an ACL or a user were removed. */
 export class RecentUses {
@@ -28,18 +28,18 @@ export class RecentUses {
     const key = JSON.stringify([use.principal, use.host, use.right.resource, use.right.name, use.name])
     if (!this.#uses.delete(key)) this.#characters += key.length
     this.#uses.set(key, use)
-    if (this.#characters > charactersMax) this.#forgetOlderHalf()
+    if (this.#characters > CHARACTERS_MAX) this.#forgetOlderHalf()
   }
 
   /** `sinceMs` is less than an hour ago after a start, or when there were too many to remember. */
   list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly RightUse[] } {
-    const sinceMs = Math.max(this.#completeSinceMs, nowMs - keptMs)
+    const sinceMs = Math.max(this.#completeSinceMs, nowMs - KEPT_MS)
     return { sinceMs, uses: [...this.#uses.values()].filter(({ atMs }) => atMs >= sinceMs) }
   }
 
   #forgetOlderHalf(): void {
     for (const [key, { atMs }] of this.#uses) {
-      if (this.#characters <= charactersMax / 2) return
+      if (this.#characters <= CHARACTERS_MAX / 2) return
       this.#uses.delete(key)
       this.#characters -= key.length
       this.#completeSinceMs = atMs

@@ -7,7 +7,7 @@ import type { ClientConnection } from '../requests/request-context.ts'
 const loggerName = 'gregor.audit'
 
 /** Changes of different things that are told within a second. */
-const changesMax = 1000
+const CHANGES_MAX = 1000
 
 /** Where lines go besides the log. */
 interface OtherPlace {
@@ -58,7 +58,7 @@ export class AuditLog {
     const own = loggers.of(loggerName).child({ logger: loggerName })
     const logger = topic === undefined ? own : alsoTo(topic, own)
     this.#refusals = new LogLimiter(logger, clock)
-    this.#changes = new LogLimiter(logger, clock, { kindsMax: changesMax })
+    this.#changes = new LogLimiter(logger, clock, { kindsMax: CHANGES_MAX })
   }
 
   /** `kind`: one line a second is enough for all refusals that are alike. */

@@ -23,13 +23,13 @@ interface Line {
 }
 
 /** Lines that are written together. */
-const delayMs = 200
+const DELAY_MS = 200
 /** Of one batch: half of what topics accept by default. */
-const batchBytesMax = 500_000
+const BATCH_BYTES_MAX = 500_000
 /** When the topic cannot be written. */
-const againMs = 1000
+const AGAIN_MS = 1000
 /** More lines than this do not wait: the log has them all. */
-const linesMax = 10_000
+const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
 /** Writes the lines of the audit log to a topic, so that they are in one place and outlive the log files. */
@@ -52,7 +52,7 @@ export class AuditTopic {
     const value = Buffer.from(JSON.stringify({ time: new Date(timestamp).toISOString(), node, ...fields, msg }))
     this.#waiting.push({ timestamp, value })
     this.#keepNewest()
-    this.#sendLater(delayMs)
+    this.#sendLater(DELAY_MS)
   }
 
   /** Writes what waits, if that is possible at once. */
@@ -69,12 +69,12 @@ export class AuditTopic {
   /** The oldest lines, as many as fit into a batch. */
   #take(): Line[] {
     let bytes = 0
-    const end = this.#waiting.findIndex(({ value }) => (bytes += value.length) > batchBytesMax)
+    const end = this.#waiting.findIndex(({ value }) => (bytes += value.length) > BATCH_BYTES_MAX)
     return this.#waiting.splice(0, end === -1 ? Infinity : Math.max(end, 1))
   }
 
   #keepNewest(): void {
-    const excess = this.#waiting.length - linesMax
+    const excess = this.#waiting.length - LINES_MAX
     if (excess <= 0) return
     this.#waiting.splice(0, excess)
     this.#lost += excess
@@ -90,14 +90,14 @@ export class AuditTopic {
 
   async #send(): Promise<void> {
     const lines = this.#take()
-    let nextMs = delayMs
+    let nextMs = DELAY_MS
     try {
       await this.#write(lines)
       this.#tell(undefined)
     } catch (error) {
       this.#waiting = [...lines, ...this.#waiting]
       this.#keepNewest()
-      nextMs = againMs
+      nextMs = AGAIN_MS
       this.#tell(asError(error).message)
     }
     this.#sending = undefined

@@ -4,9 +4,9 @@ import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } fro
 import type { ReadUrl } from './sasl-mechanism.ts'
 
 /** Kafka's limits. Without them, anybody could make the broker ask the provider all the time, with names of keys that do not exist. */
-const askAgainMs = 60_000
-const unknownKeysMax = 16
-const keyIdLengthMax = 1000
+const ASK_AGAIN_MS = 60_000
+const UNKNOWN_KEYS_MAX = 16
+const KEY_ID_LENGTH_MAX = 1000
 
 export interface ProviderKeysOptions {
   readonly settings: TokenSettings
@@ -62,10 +62,10 @@ export class ProviderKeys {
   }
 
   #mayAskFor(kid = ''): boolean {
-    if (kid.length > keyIdLengthMax) return false
+    if (kid.length > KEY_ID_LENGTH_MAX) return false
     const nowMs = this.#options.clock.monotonicMs()
-    for (const [asked, atMs] of this.#asked) if (nowMs - atMs >= askAgainMs) this.#asked.delete(asked)
-    if (this.#asked.has(kid) || this.#asked.size >= unknownKeysMax) return false
+    for (const [asked, atMs] of this.#asked) if (nowMs - atMs >= ASK_AGAIN_MS) this.#asked.delete(asked)
+    if (this.#asked.has(kid) || this.#asked.size >= UNKNOWN_KEYS_MAX) return false
     this.#asked.set(kid, nowMs)
     return true
   }

@@ -39,7 +39,7 @@ type Step =
   | { readonly at: 'refused' }
 
 /** Another login may follow after this time at the earliest (KIP-368). */
-const reauthenticationMsMin = 1000
+const REAUTHENTICATION_MS_MIN = 1000
 
 /**
  * The state of a connection that has to log in (KIP-43, KIP-152, KIP-368): SaslHandshake chooses a mechanism, then tokens go back and
@@ -68,7 +68,7 @@ export class SaslSession {
 
   /** Whom the client has said to be, when it was refused. */
   get refusedPrincipal(): string {
-    return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, nameLengthMax)}`
+    return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
 
   /** Why the connection must be closed when the last answer is sent; it continues the sentence "The client …". */
@@ -164,7 +164,7 @@ export class SaslSession {
   /** Only logins that end are renewed. */
   #mayLogInAgain(nowMs: number): boolean {
     const { endMs, atMs } = this.#login!
-    return endMs !== Infinity && nowMs - atMs >= reauthenticationMsMin
+    return endMs !== Infinity && nowMs - atMs >= REAUTHENTICATION_MS_MIN
   }
 
   /** Whoever logs in again must be the same user. */
@@ -180,8 +180,8 @@ export class SaslSession {
 }
 
 /** What a client gave as a name, for the log. */
-const quoted = (name: string): string => JSON.stringify(name.slice(0, nameLengthMax))
-const nameLengthMax = 200
+const quoted = (name: string): string => JSON.stringify(name.slice(0, NAME_LENGTH_MAX))
+const NAME_LENGTH_MAX = 200
 
 function answer(parts: Partial<TokenAnswer>): TokenAnswer {
   return { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: Buffer.alloc(0), sessionLifetimeMs: 0, ...parts }

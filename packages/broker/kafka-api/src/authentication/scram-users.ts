@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import type { Random } from '@gregor/base'
-import { scramCredential, scramResourceType, scramSecret, scramUsers } from '@gregor/metadata'
+import { scramCredential, SCRAM_RESOURCE_TYPE, scramSecret, scramUsers } from '@gregor/metadata'
 import {
   SALT_RANDOM_BYTES,
   type ScramCredential,
@@ -25,7 +25,7 @@ export class ScramUsers {
     this.#metadata = metadata
     this.#ownSecret = random.bytes(32)
     metadata.onDelta(({ configs }) => {
-      const changed = configs.filter(({ type }) => type === scramResourceType)
+      const changed = configs.filter(({ type }) => type === SCRAM_RESOURCE_TYPE)
       if (changed.length > 0) this.#iterations.clear()
       for (const { name } of changed) this.#revocations.check(name)
     })

@@ -113,5 +113,5 @@ export class TokenChecker {
   }
 }
 
-const lengthMax = 200
-const shown = (value: unknown): string => (JSON.stringify(value) ?? '').slice(0, lengthMax)
+const LENGTH_MAX = 200
+const shown = (value: unknown): string => (JSON.stringify(value) ?? '').slice(0, LENGTH_MAX)

@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@gregor/base'
-import { delegationToken, principalParts, tokenHmac, tokenResourceType } from '@gregor/metadata'
+import { delegationToken, principalParts, tokenHmac, TOKEN_RESOURCE_TYPE } from '@gregor/metadata'
 import {
   SALT_RANDOM_BYTES,
   saltPassword,
@@ -38,7 +38,7 @@ export class TokenLogins {
   constructor(options: Options) {
     this.#options = options
     options.metadata.onDelta(({ configs }) => {
-      const changed = configs.filter(({ type }) => type === tokenResourceType)
+      const changed = configs.filter(({ type }) => type === TOKEN_RESOURCE_TYPE)
       if (changed.length > 0) this.#credentials.clear()
       for (const { name } of changed) this.#revocations.check(name)
     })

@@ -9,19 +9,19 @@ import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 // Both modules are loaded when they are needed, but not by import(), which fails in merged code that was kept compiled.
 
 /** Shorter than clients wait for an answer. */
-const timeoutMs = 5000
-const redirectsMax = 5
+const TIMEOUT_MS = 5000
+const REDIRECTS_MAX = 5
 const redirectStatuses: ReadonlySet<number | undefined> = new Set([301, 302, 303, 307, 308])
 /** Web application firewalls refuse requests without a User-Agent. */
 const headers = { 'user-agent': 'gregor', accept: 'application/json, */*' }
 
 export const readUrl: ReadUrl = async (url, { signal, tls }) => {
   if (url.protocol === 'file:') return readFile(url, { encoding: 'utf8', signal })
-  const timeout = AbortSignal.timeout(timeoutMs)
+  const timeout = AbortSignal.timeout(TIMEOUT_MS)
   const options = { agent: false, headers, signal: AbortSignal.any([signal, timeout]) }
   try {
     let target = url
-    for (let redirects = 0; redirects <= redirectsMax; redirects++) {
+    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
       const request =
         target.protocol === 'https:'
           ? process.getBuiltinModule('node:https').get(target, { ...options, ...(await trusting(tls)) })
@@ -31,12 +31,12 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
       response.destroy()
       target = redirectTarget(target, response)
     }
-    throw new Error(`${url.host} redirects more than ${redirectsMax} times`)
+    throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
     // An attempt at several addresses has only a code.
     const reason = message === '' ? code : message
-    throw new Error(timeout.aborted ? `${url.host} did not answer within ${timeoutMs / 1000} s` : reason, { cause })
+    throw new Error(timeout.aborted ? `${url.host} did not answer within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }
 }
 

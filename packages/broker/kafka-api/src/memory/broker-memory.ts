@@ -1,12 +1,12 @@
 import { MemoryPool } from './memory-pool.ts'
 
-const mebibyte = 1024 * 1024
+const MEBIBYTE = 1024 * 1024
 
 /** What Node itself needs: code, heap objects, native memory. */
-const processBytes = 128 * mebibyte
+const PROCESS_BYTES = 128 * MEBIBYTE
 
 /** This part of the pool for requests must be free before paused sockets resume. */
-const requestsFreeToResume = 1 / 8
+const REQUESTS_FREE_TO_RESUME = 1 / 8
 
 /** How `gregor.memory.max.bytes` is divided; all values in bytes. */
 export interface MemoryPlan {
@@ -34,7 +34,7 @@ export interface MemoryPlan {
  * twelfth.
  */
 export function planMemory(bytesMax: number): MemoryPlan {
-  const buffers = bytesMax - processBytes
+  const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)
   return {
     buffers,
@@ -59,7 +59,7 @@ export function createBrokerMemory({ requests, answers }: Pick<MemoryPlan, 'requ
   return {
     requests: new MemoryPool({
       bytesMax: requests,
-      bytesResume: Math.floor(requests * (1 - requestsFreeToResume))
+      bytesResume: Math.floor(requests * (1 - REQUESTS_FREE_TO_RESUME))
     }),
     answers: new MemoryPool({ bytesMax: answers })
   }

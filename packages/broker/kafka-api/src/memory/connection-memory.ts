@@ -1,16 +1,16 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
 /** A response needs this much free memory before it is read: room for one batch, which may be larger than requested. */
-const readBytesMin = 1024 * 1024
+const READ_BYTES_MIN = 1024 * 1024
 
 /**
  * When half of the pool is used, a response has no more than this, besides the rest of a batch. The operating system buffers that
  * much even when the client does not read, so clients that do read are served while others hold the memory.
  */
-const shortAnswerBytes = 256 * 1024
+const SHORT_ANSWER_BYTES = 256 * 1024
 
 /** No response gets more than this part of the free memory, which leaves room for others. */
-const answerShareOfFree = 1 / 16
+const ANSWER_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
@@ -63,11 +63,11 @@ export class ConnectionMemory {
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory
     const least = leastOf(atLeastBytes, wantedBytes)
-    const fair = Math.max(least, Math.min(wantedBytes, Math.floor(answers.freeBytes * answerShareOfFree)))
+    const fair = Math.max(least, Math.min(wantedBytes, Math.floor(answers.freeBytes * ANSWER_SHARE_OF_FREE)))
     const short = answers.freeBytes < answers.bytesMax / 2
     if (!answers.tryTake(fair)) return 0
     this.#readingBytes += fair
-    return short ? Math.min(fair, shortAnswerBytes) : fair
+    return short ? Math.min(fair, SHORT_ANSWER_BYTES) : fair
   }
 
   /** Calls `granted` with the number of bytes to read when there is memory. Returns a function that gives up. */
@@ -75,7 +75,7 @@ export class ConnectionMemory {
     const least = leastOf(atLeastBytes, wantedBytes)
     return this.#waitFor(this.#memory.answers, least, () => {
       this.#readingBytes += least
-      granted(Math.min(least, shortAnswerBytes))
+      granted(Math.min(least, SHORT_ANSWER_BYTES))
     })
   }
 
@@ -152,5 +152,5 @@ export class ConnectionMemory {
 }
 
 function leastOf(atLeastBytes: number, wantedBytes: number): number {
-  return Math.min(Math.max(1, atLeastBytes), Math.max(1, wantedBytes), readBytesMin)
+  return Math.min(Math.max(1, atLeastBytes), Math.max(1, wantedBytes), READ_BYTES_MIN)
 }

@@ -3,7 +3,7 @@ import type { MetadataSource } from '../ports.ts'
 import type { ClientSoftware } from '../telemetry/client-software.ts'
 
 /** Metadata responses keep listing a fenced broker for this long. */
-const listedMs = 10_000
+const LISTED_MS = 10_000
 
 /**
  * Brokers that were fenced a moment ago. Metadata responses keep listing them for a while: librdkafka (2.16) drops a broker that
@@ -27,7 +27,7 @@ export class RecentlyFenced {
 
   isListed(broker: BrokerId, client: ClientSoftware): boolean {
     const fencedMs = this.#fencedMs.get(broker)
-    return fencedMs !== undefined && this.#clock.monotonicMs() - fencedMs < listedMs && !keepsListedLeaders(client)
+    return fencedMs !== undefined && this.#clock.monotonicMs() - fencedMs < LISTED_MS && !keepsListedLeaders(client)
   }
 
   #update(broker: BrokerId): void {

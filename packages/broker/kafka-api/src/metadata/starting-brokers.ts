@@ -7,7 +7,7 @@ import { awaitImage } from './await-image.ts'
  * A broker that has registered is expected to serve, and to lead, within this time. So are those that were up when this broker went
  * down, after it has registered: they may restart with it, and on a busy machine some start seconds later.
  */
-const startingMs = 5_000
+const STARTING_MS = 5_000
 
 export interface StartingBrokersPorts {
   readonly nodeId: BrokerId
@@ -101,7 +101,7 @@ export class StartingBrokers {
   }
 
   #expect(broker: BrokerId): void {
-    this.#expectedUntilMs.set(broker, this.#ports.clock.monotonicMs() + startingMs)
+    this.#expectedUntilMs.set(broker, this.#ports.clock.monotonicMs() + STARTING_MS)
   }
 
   /** Until when this broker itself is expected to serve; 0 = it serves already. */

@@ -6,10 +6,10 @@ import type { MetadataSource } from '../ports.ts'
  * within about 50 ms; within about 300 ms when the active controller died with it. A client that is told of no leader may ask
  * again only a second later.
  */
-const decisionMsMax = 600
+const DECISION_MS_MAX = 600
 
 /** A broker about which the controller has decided nothing counts as reachable again after this long. */
-const unreachableMsMax = 2_000
+const UNREACHABLE_MS_MAX = 2_000
 
 export interface UnreachableBrokersPorts {
   /** This broker, which always reaches itself. */
@@ -66,7 +66,7 @@ export class UnreachableBrokers {
     if (connection === undefined) return false
     const registration = this.#ports.metadata.image.brokers.get(broker)
     const decided = registration?.epoch !== connection.epoch || registration.fenced
-    if (!decided && this.#ports.clock.monotonicMs() - connection.sinceMs < unreachableMsMax) return true
+    if (!decided && this.#ports.clock.monotonicMs() - connection.sinceMs < UNREACHABLE_MS_MAX) return true
     this.#lost.delete(broker)
     return false
   }
@@ -76,7 +76,7 @@ export class UnreachableBrokers {
     return this.#lost.size > 0
   }
 
-  /** Resolves when none of these brokers is unreachable any more, or after `decisionMsMax`. */
+  /** Resolves when none of these brokers is unreachable any more, or after `DECISION_MS_MAX`. */
   async awaitDecision(brokers: ReadonlySet<BrokerId>): Promise<void> {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)
@@ -97,7 +97,7 @@ export class UnreachableBrokers {
       const check = (): void => {
         if (allDecided()) finish()
       }
-      const timer = this.#ports.scheduler.after(decisionMsMax, finish)
+      const timer = this.#ports.scheduler.after(DECISION_MS_MAX, finish)
       this.#waiters.add(check)
     })
   }

@@ -17,7 +17,7 @@ export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
 
-const second = 1000
+const SECOND = 1000
 
 /** Spreads new connections over time. */
 export class CreationRate {
@@ -26,9 +26,9 @@ export class CreationRate {
 
   /** A burst of one second's worth is allowed; what exceeds the rate is delayed. A rate of 0 means one connection a second. */
   delayMs(perSecond: number, nowMs: number): number {
-    const costMs = second / Math.max(perSecond, 1)
+    const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
-    return Math.max(this.#paidUntilMs - nowMs - second, 0)
+    return Math.max(this.#paidUntilMs - nowMs - SECOND, 0)
   }
 }
 

@@ -19,7 +19,7 @@ export interface AccountState {
 }
 
 /** The longest wait that a response can name. */
-const waitMsMax = 2 ** 31 - 1
+const WAIT_MS_MAX = 2 ** 31 - 1
 
 /** Enforces one kind of quota at this broker. */
 export class ClientLimits {
@@ -100,7 +100,7 @@ export class ClientLimits {
   }
 
   #wait({ waits }: Account, fullMs: number, nowMs: number): number {
-    const waitMs = Math.min(fullMs, waitMsMax)
+    const waitMs = Math.min(fullMs, WAIT_MS_MAX)
     waits.add(waitMs, nowMs)
     return waitMs
   }

@@ -1,5 +1,5 @@
 import type { Clock } from '@gregor/base'
-import { allQuotas, type MetadataImage, normalHost, type QuotaClient, quotaResourceType } from '@gregor/metadata'
+import { allQuotas, type MetadataImage, normalHost, type QuotaClient, QUOTA_RESOURCE_TYPE } from '@gregor/metadata'
 import { ApiKey } from '@gregor/protocol'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
@@ -64,7 +64,7 @@ export class ClientQuotas {
     this.connected = new ClientLimits('connection_creation_rate', clock, windows)
     this.#apply(metadata.image)
     metadata.onDelta(({ configs }, image) => {
-      if (configs.some(({ type }) => type === quotaResourceType)) this.#apply(image)
+      if (configs.some(({ type }) => type === QUOTA_RESOURCE_TYPE)) this.#apply(image)
     })
   }
 

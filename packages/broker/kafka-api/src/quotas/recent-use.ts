@@ -8,11 +8,11 @@ export interface QuotaWindows {
   readonly lengthMs: number
 }
 
-const secondMs = 1000
+const SECOND_MS = 1000
 
 export const quotaWindows = (settings: QuotaSettings): QuotaWindows => ({
   count: settings['quota.window.num'],
-  lengthMs: settings['quota.window.size.seconds'] * secondMs
+  lengthMs: settings['quota.window.size.seconds'] * SECOND_MS
 })
 
 /** What was used from one record on. */
@@ -49,11 +49,11 @@ export class RecentUse {
 
   /** How long to use nothing until the rate is `perSecond` again, if `more` is used now. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
-    return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * secondMs - this.#spanMs(nowMs)), 0)
+    return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }
 
   perSecond(nowMs: number): number {
-    return (this.#sum(nowMs) / this.#spanMs(nowMs)) * secondMs
+    return (this.#sum(nowMs) / this.#spanMs(nowMs)) * SECOND_MS
   }
 
   /** Whether nothing counts any more. */

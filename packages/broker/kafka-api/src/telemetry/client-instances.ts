@@ -24,8 +24,8 @@ export interface PushRequest {
 }
 
 /** A client that has pushed nothing for this many intervals is gone. */
-const missedPushesMax = 3
-const expiryLeastMs = 60_000
+const MISSED_PUSHES_MAX = 3
+const EXPIRY_LEAST_MS = 60_000
 
 /**
  * The clients that take part in KIP-714, and when each may send its next request: after its interval, except for the first push
@@ -85,8 +85,8 @@ export class ClientInstances {
   expire(nowMs: number): void {
     for (const [instanceId, { askedMs, pushedMs, terminating, requested }] of this.#instances) {
       const patienceMs = terminating
-        ? expiryLeastMs
-        : Math.max(requested.pushIntervalMs * missedPushesMax, expiryLeastMs)
+        ? EXPIRY_LEAST_MS
+        : Math.max(requested.pushIntervalMs * MISSED_PUSHES_MAX, EXPIRY_LEAST_MS)
       if (nowMs - Math.max(askedMs, pushedMs) >= patienceMs) this.#forget(instanceId)
     }
   }

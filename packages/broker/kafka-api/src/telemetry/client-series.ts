@@ -31,7 +31,7 @@ const labelNames = [
   ...attributeLabels
 ] as const
 
-const textMax = 200
+const TEXT_MAX = 200
 
 interface Series {
   readonly family: Family
@@ -118,7 +118,7 @@ export class ClientSeries {
 
 function newFamily(name: string, { type, help, name: told }: MetricSample): Family {
   const text = `${help === '' ? told : help} (pushed by clients, KIP-714)`
-  return { definition: { name, type, help: text.slice(0, textMax), labels: labelNames }, seriesCount: 0 }
+  return { definition: { name, type, help: text.slice(0, TEXT_MAX), labels: labelNames }, seriesCount: 0 }
 }
 
 function take(series: Series, { delta, value }: MetricSample): void {
@@ -134,7 +134,7 @@ function take(series: Series, { delta, value }: MetricSample): void {
  * prefix, so that none collides with a metric of this broker.
  */
 function prometheusName({ name, type }: MetricSample): string {
-  const plain = name.slice(0, textMax).replace(/[^a-zA-Z0-9_]/g, '_')
+  const plain = name.slice(0, TEXT_MAX).replace(/[^a-zA-Z0-9_]/g, '_')
   const own = plain.startsWith('org_apache_kafka_') ? plain : `client_${plain}`
   return type === 'counter' && !own.endsWith('_total') ? `${own}_total` : own
 }
@@ -143,7 +143,7 @@ function labelsOf(client: ClientLabels, { attributes }: MetricSample): Readonly<
   const labels: Record<string, string> = {}
   for (const name of labelNames) {
     const value = name in client ? client[name as keyof ClientLabels] : attributes.get(name)
-    if (value !== undefined && value !== '') labels[name] = value.slice(0, textMax)
+    if (value !== undefined && value !== '') labels[name] = value.slice(0, TEXT_MAX)
   }
   return labels
 }

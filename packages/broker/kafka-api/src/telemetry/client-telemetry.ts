@@ -33,9 +33,9 @@ export interface ClientTelemetryOptions {
 /** In Kafka's order of preference. */
 const compressionTypes = [CompressionCodec.ZSTD, CompressionCodec.LZ4, CompressionCodec.GZIP, CompressionCodec.SNAPPY]
 /** How many clients are remembered, as in Kafka. */
-const clientsMax = 16_384
+const CLIENTS_MAX = 16_384
 /** How much larger than `telemetry.max.bytes` a push may be after decompression. */
-const expansionMax = 4
+const EXPANSION_MAX = 4
 
 /**
  * Receives the metrics that clients push according to their subscriptions (KIP-714), and exports them with those of this
@@ -53,7 +53,7 @@ export class ClientTelemetry {
     const { metadata, metrics, clock, settings } = options
     this.#options = options
     this.#series = new ClientSeries(metrics, settings['metrics.client.series.max'])
-    this.#instances = new ClientInstances({ countMax: clientsMax, onGone: (id) => this.#series.forget(id) })
+    this.#instances = new ClientInstances({ countMax: CLIENTS_MAX, onGone: (id) => this.#series.forget(id) })
     metadata.onDelta(({ configs }) => {
       if (!configs.some(({ type }) => type === ConfigResourceType.clientMetrics)) return
       this.#subscriptions = undefined
@@ -125,7 +125,7 @@ export class ClientTelemetry {
     if (metrics.length > bytesMax) return ErrorCode.TELEMETRY_TOO_LARGE
     if (metrics.length === 0) return ErrorCode.NONE
     try {
-      this.#series.record(attributes, decodeMetricsData(decompress(codec, metrics, bytesMax * expansionMax)))
+      this.#series.record(attributes, decodeMetricsData(decompress(codec, metrics, bytesMax * EXPANSION_MAX)))
       return ErrorCode.NONE
     } catch (error) {
       if (error instanceof ProtocolError && error.code === ErrorCode.MESSAGE_TOO_LARGE)

@@ -14,7 +14,7 @@ export interface RequestedMetrics {
 }
 
 /** How often clients without a subscription ask for one. */
-const defaultIntervalMs = 300_000
+const DEFAULT_INTERVAL_MS = 300_000
 
 /** Merges all subscriptions that match a client: every metric that any of them requests, at the shortest interval. */
 export function requestedMetrics(
@@ -25,7 +25,7 @@ export function requestedMetrics(
   const names = new Set(wanted.flatMap(({ metrics }) => metrics))
   const metrics = names.has('*') ? ['*'] : [...names].toSorted()
   const pushIntervalMs =
-    wanted.length === 0 ? defaultIntervalMs : Math.min(...wanted.map(({ intervalMs }) => intervalMs))
+    wanted.length === 0 ? DEFAULT_INTERVAL_MS : Math.min(...wanted.map(({ intervalMs }) => intervalMs))
   const text = `${client.client_instance_id} ${pushIntervalMs} ${metrics.join()}`
   return { subscriptionId: crc32c(Buffer.from(text)) | 0, metrics, pushIntervalMs }
 }

@@ -7,7 +7,7 @@ import type { Plan } from './plan.ts'
 import type { Site } from './site.ts'
 
 /** Longer groups are split, so that a search takes less than a millisecond. */
-const groupLengthMax = 512
+const GROUP_LENGTH_MAX = 512
 
 /**
  * Partitions on one broker that are alike: they have the same power of two in bytes and in rate. For each target one of them is
@@ -70,7 +70,7 @@ export function* groupAlike(from: BrokerLoad): InSlices<Alike[]> {
   const byKind = new Map<number, BalancePartition[]>()
   let counted = 0
   for (const partition of from.partitions) {
-    if (++counted % groupLengthMax === 0) yield
+    if (++counted % GROUP_LENGTH_MAX === 0) yield
     if (partition.pinned !== undefined) continue
     const kind = powerOf(partition.bytes) * 64 + powerOf(rateOf(partition))
     const alike = byKind.get(kind)
@@ -80,8 +80,8 @@ export function* groupAlike(from: BrokerLoad): InSlices<Alike[]> {
   const groups: Alike[] = []
   for (const partitions of byKind.values()) {
     const sorted = yield* sortInSlices(partitions, smallestFirst)
-    for (let start = 0; start < sorted.length; start += groupLengthMax) {
-      groups.push(new Alike(from, sorted.slice(start, start + groupLengthMax)))
+    for (let start = 0; start < sorted.length; start += GROUP_LENGTH_MAX) {
+      groups.push(new Alike(from, sorted.slice(start, start + GROUP_LENGTH_MAX)))
     }
   }
   return groups

@@ -3,7 +3,7 @@ import type { BalanceBroker, BalancePartition, Resource } from './cluster.ts'
 import type { Site } from './site.ts'
 
 /** No broker gets a replica that would fill its disks further than this. */
-export const diskUseMax = 0.8
+export const DISK_USE_MAX = 0.8
 
 /** Of one replica. */
 export type Size = Pick<BalancePartition, 'bytes' | 'rate'>
@@ -39,7 +39,7 @@ export class BrokerLoad {
 
   /** Bytes above what its disks should hold; negative = room. */
   get excessBytes(): number {
-    return this.usedBytes - diskUseMax * this.diskBytes
+    return this.usedBytes - DISK_USE_MAX * this.diskBytes
   }
 
   get diskUse(): number {

@@ -5,7 +5,7 @@ import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { type Candidate, isBetter, Pair } from './pair.ts'
 import type { Plan } from './plan.ts'
-import { isUneven, valueMin } from './value.ts'
+import { isUneven, VALUE_MIN } from './value.ts'
 
 /**
  * Moves replicas from brokers that have more to do to those that have less. Each move lowers the sum of the costs of all brokers,
@@ -46,7 +46,7 @@ function* bestMove(
   for (const pair of pairs) if (pair.best !== undefined && isBetter(pair.best, best)) best = pair.best
   yield
   for (const pair of pairs) {
-    if (pair.searched || pair.valueMax < (best?.value ?? valueMin)) continue
+    if (pair.searched || pair.valueMax < (best?.value ?? VALUE_MIN)) continue
     if (!groups.has(pair.from)) groups.set(pair.from, yield* groupAlike(pair.from))
     yield* pair.search(groups.get(pair.from)!, load, plan)
     if (pair.best !== undefined && isBetter(pair.best, best)) best = pair.best

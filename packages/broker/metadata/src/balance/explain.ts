@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { diskUseMax } from './broker-load.ts'
+import { DISK_USE_MAX } from './broker-load.ts'
 import type { Move, MoveReason, Resource, Unplaceable } from './cluster.ts'
 import type { UnevenSite } from './uneven-sites.ts'
 
@@ -41,7 +41,7 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
     case 'hosts':
       return `${name} would be on fewer hosts${reason.host === undefined ? '' : `: no other broker on host ${reason.host} can take it`}`
     case 'disk':
-      return `${name} fits on no other broker: at most ${sizeText(reason.roomBytes)} are free below ${percent(diskUseMax)} of the disks`
+      return `${name} fits on no other broker: at most ${sizeText(reason.roomBytes)} are free below ${percent(DISK_USE_MAX)} of the disks`
   }
 }
 

@@ -11,14 +11,14 @@ export function finish<Result>(work: InSlices<Result>): Result {
   }
 }
 
-const itemsPerSlice = 256
-const runLength = 512
+const ITEMS_PER_SLICE = 256
+const RUN_LENGTH = 512
 
 export function* forEachInSlices<Item>(items: Iterable<Item>, visit: (item: Item) => void): InSlices<void> {
   let visited = 0
   for (const item of items) {
     visit(item)
-    if (++visited % itemsPerSlice === 0) yield
+    if (++visited % ITEMS_PER_SLICE === 0) yield
   }
 }
 
@@ -28,8 +28,8 @@ export function* sortInSlices<Item>(
   compare: (left: Item, right: Item) => number
 ): InSlices<Item[]> {
   let runs: Item[][] = []
-  for (let start = 0; start < items.length; start += runLength) {
-    runs.push(items.slice(start, start + runLength).sort(compare))
+  for (let start = 0; start < items.length; start += RUN_LENGTH) {
+    runs.push(items.slice(start, start + RUN_LENGTH).sort(compare))
     yield
   }
   while (runs.length > 1) {
@@ -52,7 +52,7 @@ function* merge<Item>(
   while (first < left.length || second < right.length) {
     const takesLeft = second === right.length || (first < left.length && compare(left[first]!, right[second]!) <= 0)
     merged.push(takesLeft ? left[first++]! : right[second++]!)
-    if (merged.length % runLength === 0) yield
+    if (merged.length % RUN_LENGTH === 0) yield
   }
   return merged
 }

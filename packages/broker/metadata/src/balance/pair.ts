@@ -5,7 +5,7 @@ import type { ClusterLoad } from './cluster-load.ts'
 import type { InSlices } from './in-slices.ts'
 import { byName, fits } from './places.ts'
 import type { Plan } from './plan.ts'
-import { valueMin, valueOf } from './value.ts'
+import { VALUE_MIN, valueOf } from './value.ts'
 
 /** A move for evenness, and what it is worth. */
 export interface Candidate {
@@ -17,7 +17,7 @@ export interface Candidate {
 
 /** Ids decide between equal ones, so that a plan does not depend on the order of its input. */
 export function isBetter(left: Candidate, right: Candidate | undefined): boolean {
-  if (right === undefined || left.value !== right.value) return left.value > (right?.value ?? valueMin)
+  if (right === undefined || left.value !== right.value) return left.value > (right?.value ?? VALUE_MIN)
   const order = byName(left.partition, right.partition) || left.from.id - right.from.id || left.to.id - right.to.id
   return order < 0
 }

@@ -3,7 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { leadership, LeaderPlan } from './leader-plan.ts'
 import { biggestFirst, byName } from './places.ts'
-import { isUneven, valueMin, valueOf } from './value.ts'
+import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**
  * The next changes of preferred leaders: away from brokers that leave, then so that each broker leads its share of partitions and of
@@ -67,7 +67,7 @@ function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
       const size = leadership(partition)
       for (const to of plan.candidates(partition)) {
         const candidate = { partition, from, to, gain: from.gain(size, -1) + to.gain(size, 1) }
-        if (valueOf(plan.load, size, from, to) > valueMin && isBetter(candidate, best)) best = candidate
+        if (valueOf(plan.load, size, from, to) > VALUE_MIN && isBetter(candidate, best)) best = candidate
       }
     }
     yield

@@ -15,16 +15,16 @@ export interface Site {
 }
 
 /** More than all replicas of a partition on one host: racks are zones with many hosts, so they count first. */
-const rackWeight = 2 ** 20
+const RACK_WEIGHT = 2 ** 20
 
 /** How much is lost together at two sites: 0 = nothing. */
 export function closeness(left: Site, right: Site): number {
-  return (left.rack === right.rack ? rackWeight : 0) + (left.host === right.host ? 1 : 0)
+  return (left.rack === right.rack ? RACK_WEIGHT : 0) + (left.host === right.host ? 1 : 0)
 }
 
 /** Whether a sum of `closeness` is less than another one because of racks, and not only because of hosts. */
 export function sharesFewerRacks(left: number, right: number): boolean {
-  return Math.floor(left / rackWeight) < Math.floor(right / rackWeight)
+  return Math.floor(left / RACK_WEIGHT) < Math.floor(right / RACK_WEIGHT)
 }
 
 export class Sites {

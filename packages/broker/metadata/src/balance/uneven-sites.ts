@@ -3,7 +3,7 @@ import type { BalanceBroker, BalanceCluster } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
 /** As for brokers: less is not worth a word. */
-const toleranceMax = 0.1
+const TOLERANCE_MAX = 0.1
 
 /** Brokers that cannot have their share, since replicas of a partition are in as many racks and on as many hosts as possible. */
 export interface UnevenSite {
@@ -49,8 +49,8 @@ export function* unevenSites(cluster: BalanceCluster): InSlices<UnevenSite[]> {
 
 function unevenOf({ rack, host, brokers, least, most }: Site, average: number): UnevenSite[] {
   const share = average * brokers.length
-  if (least > share * (1 + toleranceMax)) return [{ rack, host, brokers, load: least / share, bound: 'least' }]
-  if (most < share * (1 - toleranceMax)) return [{ rack, host, brokers, load: most / share, bound: 'most' }]
+  if (least > share * (1 + TOLERANCE_MAX)) return [{ rack, host, brokers, load: least / share, bound: 'least' }]
+  if (most < share * (1 - TOLERANCE_MAX)) return [{ rack, host, brokers, load: most / share, bound: 'most' }]
   return []
 }
 

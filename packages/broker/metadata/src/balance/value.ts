@@ -2,15 +2,15 @@ import { type BrokerLoad, rateOf, resources, type Size } from './broker-load.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 
 /** Nothing moves for evenness while no broker is further off its share. */
-const toleranceMax = 0.1
+const TOLERANCE_MAX = 0.1
 /** What a move must be worth, so that plans do not follow every change of the rates. */
-export const valueMin = 0.1
+export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {
   return brokers.some((broker) => {
     if (broker.state !== 'live' && broker.state !== 'closed') return false
     const off = resources.map((resource) => broker.load(resource) - 1)
-    return off.some((one) => one > toleranceMax || (one < -toleranceMax && broker.state === 'live'))
+    return off.some((one) => one > TOLERANCE_MAX || (one < -TOLERANCE_MAX && broker.state === 'live'))
   })
 }
 

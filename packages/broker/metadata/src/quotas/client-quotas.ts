@@ -25,7 +25,7 @@ export interface EntityQuotas {
  * Quotas are stored as configs of a resource type that Kafka does not have, one for each entity: versions that know nothing of
  * quotas keep them so.
  */
-export const quotaResourceType = 1_003
+export const QUOTA_RESOURCE_TYPE = 1_003
 
 /** The same for equal entities. */
 export function quotaEntityText(entity: QuotaEntity): string {
@@ -35,17 +35,17 @@ export function quotaEntityText(entity: QuotaEntity): string {
 /** Sets a quota, or removes it (undefined). */
 export function quotaRecord(entity: QuotaEntity, key: string, limit: number | undefined): ConfigRecord {
   const value = limit === undefined ? undefined : String(limit)
-  return { type: 'config', resourceType: quotaResourceType, resourceName: quotaEntityText(entity), key, value }
+  return { type: 'config', resourceType: QUOTA_RESOURCE_TYPE, resourceName: quotaEntityText(entity), key, value }
 }
 
 export function quotasOf(image: Pick<ConfigurationsImage, 'configOverrides'>, entity: QuotaEntity): EntityQuotas {
-  return { entity, limits: limitsOf(image.configOverrides(quotaResourceType, quotaEntityText(entity))) }
+  return { entity, limits: limitsOf(image.configOverrides(QUOTA_RESOURCE_TYPE, quotaEntityText(entity))) }
 }
 
 /** Everybody's quotas. */
 export function* allQuotas(image: Pick<ConfigurationsImage, 'configResources'>): Generator<EntityQuotas> {
   for (const { type, name, values } of image.configResources()) {
-    if (type !== quotaResourceType) continue
+    if (type !== QUOTA_RESOURCE_TYPE) continue
     yield { entity: new Map(JSON.parse(name) as [string, string | null][]), limits: limitsOf(values) }
   }
 }

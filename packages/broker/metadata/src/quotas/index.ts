@@ -6,7 +6,7 @@ export {
   type QuotaEntityType,
   type QuotaKey,
   quotaRecord,
-  quotaResourceType,
+  QUOTA_RESOURCE_TYPE,
   quotasOf
 } from './client-quotas.ts'
 export { type ClientQuota, type QuotaClient, QuotaRules } from './quota-rules.ts'

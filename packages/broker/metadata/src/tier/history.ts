@@ -7,12 +7,12 @@ import { originOf, type TopicHistory } from './origins.ts'
 type Image = Pick<MetadataImage, 'configOverrides'>
 
 /** Stored as configs of a resource type that Kafka does not have. The key is the id of a term, the value is its end. */
-const resourceType = 1_018
+const RESOURCE_TYPE = 1_018
 const open = 'open'
 
 /** Undefined = no controller that has a bucket and records its terms has been active. */
 export function currentTermOf(image: Image): string | undefined {
-  for (const [id, end] of image.configOverrides(resourceType, '')) if (end === open) return id
+  for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined
 }
 
@@ -20,7 +20,7 @@ export function currentTermOf(image: Image): string | undefined {
 export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
   const record = (key: string, value: string): ConfigRecord => ({
     type: 'config',
-    resourceType,
+    resourceType: RESOURCE_TYPE,
     resourceName: '',
     key,
     value
@@ -38,7 +38,7 @@ export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory
 /** An inherited history, followed by the terms of this cluster. */
 export function withOwnTerms(image: Image, inherited: TopicHistory): TopicHistory {
   const terms = { ...inherited.terms }
-  for (const [id, end] of image.configOverrides(resourceType, '')) terms[id] = end === open ? null : Number(end)
+  for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) terms[id] = end === open ? null : Number(end)
   const uncheckedBelowIndex = Math.max(inherited.uncheckedBelowIndex ?? 0, recoveryIndex(image))
   return { ...inherited, terms, uncheckedBelowIndex }
 }

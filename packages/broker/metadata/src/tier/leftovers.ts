@@ -24,19 +24,25 @@ export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
 type Image = Pick<MetadataImage, 'configOverrides'>
 
 /** Stored as configs of a resource type that Kafka does not have. The key is the id of a topic, the value is JSON. */
-const resourceType = 1_007
+const RESOURCE_TYPE = 1_007
 
 export function leftoverOf(image: Image, topicId: TopicId): Leftover | undefined {
-  const text = image.configOverrides(resourceType, '').get(topicId)
+  const text = image.configOverrides(RESOURCE_TYPE, '').get(topicId)
   return text === undefined ? undefined : (JSON.parse(text) as Leftover)
 }
 
 export function leftovers(image: Image): Map<TopicId, Leftover> {
-  const stored = image.configOverrides(resourceType, '')
+  const stored = image.configOverrides(RESOURCE_TYPE, '')
   return new Map(Array.from(stored, ([topicId, text]) => [TopicId(topicId), JSON.parse(text) as Leftover]))
 }
 
 /** Undefined forgets it. */
 export function leftoverRecord(topicId: TopicId, leftover: Leftover | undefined): ConfigRecord {
-  return { type: 'config', resourceType, resourceName: '', key: topicId, value: leftover && JSON.stringify(leftover) }
+  return {
+    type: 'config',
+    resourceType: RESOURCE_TYPE,
+    resourceName: '',
+    key: topicId,
+    value: leftover && JSON.stringify(leftover)
+  }
 }

@@ -36,14 +36,14 @@ export interface TopicOrigin {
 }
 
 /** Stored as configs of a resource type that Kafka does not have. The name is the id of a topic, the value is JSON. */
-const resourceType = 1_008
+const RESOURCE_TYPE = 1_008
 const key = 'origin'
 
 /** Each partition asks for it. The metadata replaces the map when it changes. */
 const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
 
 export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {
-  const stored = image.configOverrides(resourceType, topicId)
+  const stored = image.configOverrides(RESOURCE_TYPE, topicId)
   const text = stored.get(key)
   if (text === undefined) return undefined
   if (!parsed.has(stored)) parsed.set(stored, JSON.parse(text) as TopicOrigin)
@@ -52,5 +52,11 @@ export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId:
 
 /** Undefined forgets it. */
 export function originRecord(topicId: TopicId, origin: TopicOrigin | undefined): ConfigRecord {
-  return { type: 'config', resourceType, resourceName: topicId, key, value: origin && JSON.stringify(origin) }
+  return {
+    type: 'config',
+    resourceType: RESOURCE_TYPE,
+    resourceName: topicId,
+    key,
+    value: origin && JSON.stringify(origin)
+  }
 }

@@ -5,7 +5,7 @@ import {
   isUncheckedSinceRecovery,
   type MetadataDelta,
   type PartitionImage,
-  recoveryResourceType
+  RECOVERY_RESOURCE_TYPE
 } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { FollowerStreams } from '../follower/follower-streams.ts'
@@ -47,7 +47,7 @@ export class MetadataApplier {
     for (const { id } of delta.removedTopics) {
       for (const partition of partitions.ofTopic(id)) lifecycle.remove(partition)
     }
-    if (delta.configs.some(({ type }) => type === recoveryResourceType)) this.#removeForgotten()
+    if (delta.configs.some(({ type }) => type === RECOVERY_RESOURCE_TYPE)) this.#removeForgotten()
     for (const { after } of delta.partitions) this.#applyPartition(after)
     if (this.#leftBehind.size > 0) this.#removeLeftBehind()
     this.#applyConfigs(delta.configs)

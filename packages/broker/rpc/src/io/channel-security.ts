@@ -24,7 +24,7 @@ const plaintext: ChannelSecurity = {
 const refusedByNode = /alert/
 
 /** Peers are dialled several times a second: the shortest interval between two log lines about one of them. */
-const tellingMs = 60_000
+const TELLING_MS = 60_000
 
 export const channelSecurity = (security: PeerSecurity | undefined, logger: Logger): ChannelSecurity =>
   security === undefined ? plaintext : new TlsChannels(security, logger)
@@ -80,7 +80,7 @@ class TlsChannels implements ChannelSecurity {
 
   #tell(address: PeerAddress, why: string): void {
     const nowMs = performance.now()
-    if (nowMs < (this.#toldMs.get(address.nodeId) ?? -Infinity) + tellingMs) return
+    if (nowMs < (this.#toldMs.get(address.nodeId) ?? -Infinity) + TELLING_MS) return
     this.#toldMs.set(address.nodeId, nowMs)
     // Other reasons are in the words of OpenSSL.
     const what = why.startsWith('showed')

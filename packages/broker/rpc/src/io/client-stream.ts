@@ -20,7 +20,7 @@ interface Options<RequestInput, Response> {
 }
 
 /** On an established connection a stream may wait this many times `connectTimeoutMs`. */
-const connectedWaits = 5
+const CONNECTED_WAITS = 5
 
 /** Opens a stream, and gives up when the peer does not accept it in time: a SYN to a dead host may be unanswered for minutes. */
 export function openStream<RequestInput, Response>(
@@ -32,7 +32,7 @@ export function openStream<RequestInput, Response>(
   const giveUp = (): void => {
     // The process has accepted the connection, so it is alive, and may be busy.
     const isConnected = client.getChannel().getConnectivityState(false) === connectivityState.READY
-    if (isConnected && waits < connectedWaits) {
+    if (isConnected && waits < CONNECTED_WAITS) {
       waits++
       timer = setTimeout(giveUp, limits.connectTimeoutMs)
       return

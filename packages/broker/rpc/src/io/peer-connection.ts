@@ -1,7 +1,7 @@
 import { Metadata, status as Status, type Client, type StatusObject } from '@grpc/grpc-js'
 import { addressText, type Histogram, type Logger, type Metrics } from '@gregor/base'
 import type { CallRequestInput, CallResponse, PingResponse } from '../generated/controller.ts'
-import { anyNode, greetingHeaders } from '../handshake.ts'
+import { ANY_NODE, greetingHeaders } from '../handshake.ts'
 import type { PeerLimits } from '../limits.ts'
 import { rpcMetrics } from '../metrics.ts'
 import type { PeerStream } from '../peer-stream.ts'
@@ -35,7 +35,7 @@ export interface PeerConnectionOptions {
 }
 
 /** A new HTTP/2 connection sends this much at once; a larger call would delay those behind it. */
-const smallCallBytesMax = 64 * 1024
+const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
  * After these statuses the next use resolves the name and connects again. A refusal may come from another node that has taken over
@@ -92,9 +92,9 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    // No node refuses a call for `anyNode`, so only a new connection shows which node has the name now.
-    const fresh = this.address.nodeId === anyNode ? this.#channel() : undefined
-    const channel = fresh ?? (prepared.length > smallCallBytesMax ? this.#large : this.#control)
+    // No node refuses a call for `ANY_NODE`, so only a new connection shows which node has the name now.
+    const fresh = this.address.nodeId === ANY_NODE ? this.#channel() : undefined
+    const channel = fresh ?? (prepared.length > SMALL_CALL_BYTES_MAX ? this.#large : this.#control)
     try {
       return await this.#ask(channel, { method: callMethod, request: prepared, deadlineMs })
     } finally {

@@ -7,9 +7,9 @@ export const http2Preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'lat
 /** The beginning of every TLS connection: a handshake, in any version that begins with 3 (RFC 8446, 5.1). */
 export const tlsBeginning = Buffer.from([0x16, 3])
 /** This many bytes of it are enough to recognise a peer. */
-const peerBytes = 4
+const PEER_BYTES = 4
 /** This many bytes are enough to recognise another protocol: the header of a Kafka request up to its correlation id. */
-const unexpectedBytes = 12
+const UNEXPECTED_BYTES = 12
 
 /** A client that does not speak as peers do. */
 export interface UnexpectedClient {
@@ -117,8 +117,8 @@ function meet(
       const compared = Math.min(bytes.length, beginning.length)
       return bytes.subarray(0, compared).equals(beginning.subarray(0, compared))
     })
-    if (protocol === undefined && bytes.length >= unexpectedBytes) return rejectClient()
-    if (protocol === undefined || bytes.length < peerBytes) return
+    if (protocol === undefined && bytes.length >= UNEXPECTED_BYTES) return rejectClient()
+    if (protocol === undefined || bytes.length < PEER_BYTES) return
     settle()
     socket.off('error', ignore)
     socket.pause()

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { anyNode, type PeerConnection, type PeerHandlers, type PeerStream } from '../../src/index.ts'
+import { ANY_NODE, type PeerConnection, type PeerHandlers, type PeerStream } from '../../src/index.ts'
 import { cleanUp, collect, connectTo, deferred, startNode, startProxy } from '../support/nodes.ts'
 
 const deadlineMs = 60_000
@@ -59,7 +59,7 @@ describe('a name that leads to another node for a while', () => {
 
   test('is resolved again for each call to a bootstrap server', async () => {
     const { reached, port, correct } = await staleName()
-    const connection = connectTo({ from: 3, to: anyNode, port, limits })
+    const connection = connectTo({ from: 3, to: ANY_NODE, port, limits })
     await call(connection, 10)
     correct()
     await call(connection, 10)

@@ -34,15 +34,15 @@ export function drainText(status: DrainStatus): string {
   return [`Broker ${broker} has ${left} to give away. ${now}`.trimEnd(), ...stuckText(stuck)].join('\n')
 }
 
-const reasonsMax = 20
+const REASONS_MAX = 20
 
 /** A line for each replica that cannot leave. */
 export function stuckText(stuck: readonly StuckReplica[]): string[] {
   if (stuck.length === 0) return []
-  const more = stuck.length - reasonsMax
+  const more = stuck.length - REASONS_MAX
   return [
     `${count(stuck.length, 'replica')} cannot leave now:`,
-    ...stuck.slice(0, reasonsMax).map(({ reason }) => `- ${reason}`),
+    ...stuck.slice(0, REASONS_MAX).map(({ reason }) => `- ${reason}`),
     ...(more > 0 ? [`- and ${more} more`] : [])
   ]
 }

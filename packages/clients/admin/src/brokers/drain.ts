@@ -15,14 +15,14 @@ export interface DrainOptions {
   readonly json?: boolean
 }
 
-const lookEveryMs = 2000
-const samplesMax = 30
+const LOOK_EVERY_MS = 2000
+const SAMPLES_MAX = 30
 /** The controller makes a plan for it, so it is asked less often. */
-const askEveryMs = 30_000
+const ASK_EVERY_MS = 30_000
 /** After this time without a replica that could leave, only a person can help. */
-const stuckMs = 30_000
+const STUCK_MS = 30_000
 /** Brokers may restart, and the network fail, while a drain goes on for hours. */
-const silentMs = 120_000
+const SILENT_MS = 120_000
 
 /** `gregor brokers drain ID`. The cluster drains the broker by itself: this command begins it, and watches. */
 export async function drainBroker(session: Session, id: number, options: DrainOptions): Promise<Report> {
@@ -37,7 +37,7 @@ export async function drainBroker(session: Session, id: number, options: DrainOp
   if (options.wait && options.json !== true) return follow(session, id, watch)
   const first = await watch.look()
   // A rate takes two looks.
-  if (options.json === true && first.moving > 0) await session.pause(lookEveryMs)
+  if (options.json === true && first.moving > 0) await session.pause(LOOK_EVERY_MS)
   return report(options.json === true && first.moving > 0 ? await watch.look() : first, watch)
 }
 
@@ -62,7 +62,7 @@ async function follow(session: Session, id: number, watch: DrainWatch): Promise<
   let heardMs = movedMs
   while (!stopping.aborted) {
     const status = await watch.look().catch((error: unknown) => {
-      if (error instanceof CommandError && clock.monotonicMs() - heardMs < silentMs) return undefined
+      if (error instanceof CommandError && clock.monotonicMs() - heardMs < SILENT_MS) return undefined
       throw error
     })
     const nowMs = clock.monotonicMs()
@@ -70,10 +70,10 @@ async function follow(session: Session, id: number, watch: DrainWatch): Promise<
       heardMs = nowMs
       if (status.state !== 'draining') return { ...report(status, watch), healthy: status.state === 'drained' }
       if (status.stuck.length < status.replicas) movedMs = nowMs
-      if (nowMs - movedMs >= stuckMs) return givenUp(status, watch)
+      if (nowMs - movedMs >= STUCK_MS) return givenUp(status, watch)
       show(drainLine(status, rateOf(watch.samples)))
     }
-    await pause(lookEveryMs)
+    await pause(LOOK_EVERY_MS)
   }
   const text = `The drain goes on. \`gregor brokers drain ${id}\` shows how far it is, \`gregor brokers undrain ${id}\` ends it.`
   return { json: null, text, healthy: false }
@@ -100,7 +100,7 @@ class DrainWatch {
   async look(): Promise<DrainStatus> {
     const status = await drainStatus(this.#session, this.#id, () => this.#ask())
     this.samples = [
-      ...this.samples.slice(-samplesMax),
+      ...this.samples.slice(-SAMPLES_MAX),
       { atMs: this.#session.clock.monotonicMs(), bytes: status.bytes }
     ]
     return status
@@ -108,7 +108,7 @@ class DrainWatch {
 
   async #ask(): Promise<readonly StuckReplica[]> {
     const nowMs = this.#session.clock.monotonicMs()
-    if (nowMs - this.#askedMs >= askEveryMs) {
+    if (nowMs - this.#askedMs >= ASK_EVERY_MS) {
       this.#askedMs = nowMs
       this.#reasons = await reasonsOfController(this.#session, this.#id)
     }

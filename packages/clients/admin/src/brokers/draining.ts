@@ -33,7 +33,7 @@ export async function setDraining(
   const { responses } = await connection.request(
     IncrementalAlterConfigsApi,
     { resources: [{ ...resourceOf(id), configs: [{ name: drainKey, ...change }] }], validateOnly },
-    { extraMs: checkMs }
+    { extraMs: CHECK_MS }
   )
   const { errorCode, errorMessage } = responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }
   // The controller names each replica that has no place, and what would help.
@@ -42,4 +42,4 @@ export async function setDraining(
 }
 
 /** The controller looks for a place for each replica before it agrees. */
-const checkMs = 30_000
+const CHECK_MS = 30_000

@@ -71,7 +71,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
       }))
     }))
     const { errorCode, errorMessage, responses } = await connection.request(AlterPartitionReassignmentsApi, {
-      timeoutMs: requestMs,
+      timeoutMs: REQUEST_MS,
       topics
     })
     checked(errorCode, 'new replicas', errorMessage)
@@ -80,12 +80,12 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
     }
   }
   const { errorCode, replicaElectionResults } = await connection.request(ElectLeadersApi, {
-    electionType: unclean,
+    electionType: UNCLEAN,
     topicPartitions: byTopic(lost).map(({ name, items }) => ({
       topic: name,
       partitions: items.map(({ partition }) => partition)
     })),
-    timeoutMs: requestMs
+    timeoutMs: REQUEST_MS
   })
   checked(errorCode, 'the election of leaders')
   for (const { topic, partitionResult } of replicaElectionResults) {
@@ -104,5 +104,5 @@ function newReplicas(replicas: readonly number[], running: readonly number[], pa
 }
 
 /** Kafka's code for an election in which any replica may win. */
-const unclean = 1
-const requestMs = 30_000
+const UNCLEAN = 1
+const REQUEST_MS = 30_000

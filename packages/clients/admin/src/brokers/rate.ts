@@ -7,12 +7,12 @@ export interface Sample {
 }
 
 /** Copies begin and end, so that a shorter time says little. */
-const averageMs = 30_000
+const AVERAGE_MS = 30_000
 
 /** How fast the rest became smaller lately, and when nothing is left at that rate. */
 export function rateOf(samples: readonly Sample[]): DrainRate {
   const last = samples.at(-1)
-  const first = samples.find(({ atMs }) => last !== undefined && last.atMs - atMs <= averageMs)
+  const first = samples.find(({ atMs }) => last !== undefined && last.atMs - atMs <= AVERAGE_MS)
   const copied = (first?.bytes ?? 0) - (last?.bytes ?? 0)
   if (first === undefined || last === undefined || copied <= 0 || last.bytes === 0) {
     return { bytesPerSecond: null, secondsLeft: null }

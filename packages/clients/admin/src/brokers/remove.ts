@@ -53,11 +53,11 @@ function preview({ id, fenced }: KnownBroker, lost: readonly LostRecords[]): Rep
   return { json, text: text.join('\n') }
 }
 
-const examplesMax = 3
+const EXAMPLES_MAX = 3
 
 function refusal(id: number, lost: readonly LostRecords[]): string {
-  const more = lost.length > examplesMax ? `; and ${lost.length - examplesMax} more` : ''
-  const examples = lost.slice(0, examplesMax).map(lossText).join('; ')
+  const more = lost.length > EXAMPLES_MAX ? `; and ${lost.length - EXAMPLES_MAX} more` : ''
+  const examples = lost.slice(0, EXAMPLES_MAX).map(lossText).join('; ')
   const way = `Start it again, or give them up with --accept-loss (--dry-run lists them)`
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${way}`
 }
@@ -76,7 +76,7 @@ async function forget(session: Session, id: number): Promise<Report & { readonly
   const answer = await connection.request(
     RemoveRaftVoterApi,
     { clusterId: null, voterId: id, voterDirectoryId: voter.directoryId ?? noDirectory },
-    { extraMs: voteMs }
+    { extraMs: VOTE_MS }
   )
   if (voter.role === 'observer' && answer.errorCode === ErrorCode.VOTER_NOT_FOUND) return wasNoVoter
   if (answer.errorCode !== ErrorCode.NONE) {
@@ -94,7 +94,7 @@ async function forget(session: Session, id: number): Promise<Report & { readonly
 }
 
 /** How long to wait for an observer to take the place of the removed voter. An observer without the controller role never does. */
-const replacementMs = 5_000
+const REPLACEMENT_MS = 5_000
 
 /** The voters after `removed` has gone and left `remaining` of them. */
 async function votersAfterReplacement(
@@ -102,7 +102,7 @@ async function votersAfterReplacement(
   removed: number,
   remaining: number
 ): Promise<number[]> {
-  const deadlineMs = clock.monotonicMs() + replacementMs
+  const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS
   for (;;) {
     const members = (await quorumState(cluster)).members.filter(({ id }) => id !== removed)
     const voters = members.filter(({ role }) => role !== 'observer').map(({ id }) => id)
@@ -122,4 +122,4 @@ const fewVotersText = (voters: readonly number[]): string =>
 /** Stands for an unknown directory id. */
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
 /** The change of voters has to be committed first. */
-const voteMs = 30_000
+const VOTE_MS = 30_000

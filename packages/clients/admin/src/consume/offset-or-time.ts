@@ -1,8 +1,8 @@
 import { usageError } from '@gregor/client'
-import { earliestPlausibleMs } from '../time.ts'
+import { EARLIEST_PLAUSIBLE_MS } from '../time.ts'
 
 /** Smaller numbers are always offsets. */
-export const smallOffsetMax = 999_999_999
+export const SMALL_OFFSET_MAX = 999_999_999
 
 /** The offsets that a partition holds. */
 export interface OffsetSpan {
@@ -17,7 +17,7 @@ export interface OffsetSpan {
 export function meaningOf(number: number, spans: readonly OffsetSpan[]): 'offset' | 'time' {
   const asOffset = `write offset:${number} for an offset`
   // Offsets that retention has removed, or that are yet to be written, are valid arguments too.
-  if (number < earliestPlausibleMs) {
+  if (number < EARLIEST_PLAUSIBLE_MS) {
     if (spans.some(({ end }) => number <= 2 * end)) return 'offset'
     const asSeconds = new Date(number * 1000).toISOString()
     throw usageError(

@@ -10,7 +10,7 @@ import {
 } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { parseTime } from '../time.ts'
-import { meaningOf, smallOffsetMax } from './offset-or-time.ts'
+import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
 interface Isolation {
   readonly readCommitted?: boolean
@@ -39,7 +39,7 @@ async function offsetIn(
   if (digits === undefined) return undefined
   const number = Number(digits)
   if (!Number.isSafeInteger(number)) throw usageError(`${text} is too large for an offset or a time`)
-  if (prefix !== undefined || number <= smallOffsetMax) return number
+  if (prefix !== undefined || number <= SMALL_OFFSET_MAX) return number
   const starts = await offsetsAt(cluster, partitions, logPlace.earliest)
   const ends = await endOffsets(cluster, partitions)
   const spans = starts.map(({ offset }, index) => ({ start: offset, end: ends[index]!.offset }))

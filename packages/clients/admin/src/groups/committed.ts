@@ -14,8 +14,8 @@ import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
 
 /** The newest versions with topic names; later ones have ids. */
-const fetchByNameMax = 9
-const commitByNameMax = 9
+const FETCH_BY_NAME_MAX = 9
+const COMMIT_BY_NAME_MAX = 9
 /** The identity in a commit from outside the group. */
 export const noMember = { memberId: '', generationIdOrMemberEpoch: -1 }
 
@@ -43,7 +43,7 @@ export async function offsetsOfGroups(
   const { groups } = await coordinator.request(
     OffsetFetchApi,
     { groups: ids.map((groupId) => ({ groupId, topics: null })) },
-    { min: 8, max: fetchByNameMax }
+    { min: 8, max: FETCH_BY_NAME_MAX }
   )
   return groups.map((answer) => ({ group: answer.groupId, errorCode: answer.errorCode, offsets: offsetsIn(answer) }))
 }
@@ -78,7 +78,7 @@ export async function fetchCommitted(
   const { groups } = await coordinator.request(
     OffsetFetchApi,
     { groups: [{ groupId: group, ...wanted.identity, topics }], requireStable: true },
-    { min: fetchByNameMax, max: fetchByNameMax }
+    { min: FETCH_BY_NAME_MAX, max: FETCH_BY_NAME_MAX }
   )
   const found = groups[0]?.topics.flatMap(({ name, partitions }) => partitions.map((of) => ({ name, ...of }))) ?? []
   const codes = [groups[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, ...found.map(({ errorCode }) => errorCode)]
@@ -141,7 +141,7 @@ export async function sendCommit(
         }))
       }))
     },
-    { max: commitByNameMax }
+    { max: COMMIT_BY_NAME_MAX }
   )
   return topics.flatMap(({ name, partitions }) =>
     partitions

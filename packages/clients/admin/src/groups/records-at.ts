@@ -2,8 +2,8 @@ import { type Connection, type FetchedRecords, type FetchPosition, fetchRecords 
 import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
 
 /** Markers of transactions may come before the first record, and each may take a read. */
-const readsMax = 3
-const decompressedBytesMax = 2 << 20
+const READS_MAX = 3
+const DECOMPRESSED_BYTES_MAX = 2 << 20
 
 /** The first batch at or after an offset. 'end' = only markers of transactions follow; undefined = it cannot be read. */
 export async function recordsAt(
@@ -11,7 +11,7 @@ export async function recordsAt(
   position: FetchPosition
 ): Promise<FetchedRecords | 'end' | undefined> {
   let { offset } = position
-  for (let read = 0; read < readsMax; read++) {
+  for (let read = 0; read < READS_MAX; read++) {
     // One partition at a time: in a fetch of several, only the first may return a batch larger than the limit.
     const [fetched] = await fetchRecords(leader, [{ ...position, offset }], { waitMs: 0, bytesMax: 1024 })
     if (fetched?.errorCode !== ErrorCode.NONE) return undefined
@@ -26,7 +26,7 @@ export async function recordsAt(
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
   try {
     for (const { position: at } of batches)
-      for (const record of recordsOf(bytes, { at, decompressedBytesMax }))
+      for (const record of recordsOf(bytes, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }))
         if (record.offset >= fromOffset) return record
   } catch {
     // The header of the batch still tells its time.

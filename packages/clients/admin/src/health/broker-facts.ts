@@ -29,7 +29,7 @@ export interface BrokerFacts {
 }
 
 /** An HTTP date has whole seconds, so it is half a second old on average. */
-const dateStepMs = 1000
+const DATE_STEP_MS = 1000
 
 export async function factsOf(session: Session, broker: KnownBroker): Promise<BrokerFacts> {
   try {
@@ -64,8 +64,8 @@ async function clockOf(
 ): Promise<BrokerFacts['clock']> {
   const answer = await httpDate(host, port, id)
   if (answer === undefined) return undefined
-  const aheadMs = answer.dateMs + dateStepMs / 2 - (clock.wallMs() - answer.tookMs / 2)
-  return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(dateStepMs / 2 + answer.tookMs / 2) }
+  const aheadMs = answer.dateMs + DATE_STEP_MS / 2 - (clock.wallMs() - answer.tookMs / 2)
+  return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(DATE_STEP_MS / 2 + answer.tookMs / 2) }
 }
 
 /** The brokers of one host may share an admin server: `node` says which of them is asked. Others overlook that. */

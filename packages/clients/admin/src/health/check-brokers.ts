@@ -80,7 +80,7 @@ function groups(
 }
 
 /** With a larger difference, timestamps, retention and lags in time are misleading. */
-const skewMs = 2000
+const SKEW_MS = 2000
 
 /** Checks that the brokers' clocks agree, as far as HTTP dates show it. */
 export function checkClocks(facts: readonly BrokerFacts[]): Check {
@@ -91,7 +91,7 @@ export function checkClocks(facts: readonly BrokerFacts[]): Check {
   const [first, last] = [sorted[0], sorted.at(-1)]
   if (first !== undefined && last !== undefined) {
     const apart = last.aheadMs - first.aheadMs
-    if (apart - first.uncertainMs - last.uncertainMs > skewMs)
+    if (apart - first.uncertainMs - last.uncertainMs > SKEW_MS)
       findings.push(
         problem(
           `the clock of broker ${last.id} is ${duration(apart)} ahead of that of broker ${first.id}`,
@@ -132,8 +132,8 @@ function splitAtColon(line: string): [string, string] {
   return at < 0 ? [line, 'look at its log'] : [line.slice(0, at), line.slice(at + 2)]
 }
 
-const freeBytesMin = 1 << 30
-const freeShareMin = 0.05
+const FREE_BYTES_MIN = 1 << 30
+const FREE_SHARE_MIN = 0.05
 
 /** Checks that the disks work and have free space. */
 export function checkDisks(facts: readonly BrokerFacts[]): Check {
@@ -148,8 +148,8 @@ export function checkDisks(facts: readonly BrokerFacts[]): Check {
         )
       if (usableBytes === null) continue
       least = Math.min(least, usableBytes)
-      const tight = totalBytes !== null && usableBytes < totalBytes * freeShareMin
-      if (usableBytes < freeBytesMin || tight)
+      const tight = totalBytes !== null && usableBytes < totalBytes * FREE_SHARE_MIN
+      if (usableBytes < FREE_BYTES_MIN || tight)
         findings.push(
           problem(
             `${where} has ${sizeText(usableBytes)} left${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`,

@@ -7,14 +7,14 @@ import { isRedriveGroup } from '../queues/mailbox.ts'
 import { queueFacts, queueFindings } from '../why/queue-facts.ts'
 import { type Check, type Finding, remark } from './finding.ts'
 
-const atOnceMax = 8
+const AT_ONCE_MAX = 8
 
 /** Checks that share groups can deliver their records and keep their dead letters. No check in a cluster without any. */
 export async function examineQueues(session: Session): Promise<Check[]> {
   const { groups } = await allGroups(session.cluster)
   const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
   if (queues.length === 0) return []
-  const gate = new Gate(atOnceMax)
+  const gate = new Gate(AT_ONCE_MAX)
   const findings = await Promise.all(queues.map(({ id }) => gate.run(() => findingsOf(session, id))))
   return [
     { name: 'queues', summary: `${count(queues.length, 'share group')}, nothing is held up`, findings: findings.flat() }

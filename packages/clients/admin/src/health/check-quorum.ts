@@ -8,8 +8,8 @@ export interface QuorumCheck extends Check {
   readonly lostVoters?: readonly number[]
 }
 
-const lagMax = 100
-const silentMsMax = 10_000
+const LAG_MAX = 100
+const SILENT_MS_MAX = 10_000
 
 export const recoveryHint = 'If most voters have lost their disks, see `gregor recover-quorum --help`'
 
@@ -31,8 +31,8 @@ export function checkQuorum(quorum: QuorumState | undefined, failure?: string): 
   const findings = voters.flatMap(({ id, lag, lastFetchMs, logEndOffset }): Finding[] => {
     const silentMs = now === null || lastFetchMs === null ? 0 : now - lastFetchMs
     const todo = `check whether node ${id} runs, and in its log whether it reaches node ${quorum.leader}`
-    if (silentMs > silentMsMax) return [problem(`voter ${id} has been silent for ${duration(silentMs)}`, todo)]
-    if (lag <= lagMax) return []
+    if (silentMs > SILENT_MS_MAX) return [problem(`voter ${id} has been silent for ${duration(silentMs)}`, todo)]
+    if (lag <= LAG_MAX) return []
     // A new leader counts a voter as empty until it responds.
     const what =
       logEndOffset <= 1 ? 'has not confirmed any metadata to this leader' : `is ${lag} records of metadata behind`

@@ -112,11 +112,11 @@ async function examinedPartitions(cluster: Cluster): Promise<ExaminedPartition[]
 }
 
 /** How long to watch whether brokers copy anything. */
-const watchMs = 3000
+const WATCH_MS = 3000
 
 async function examineMoves(session: Session, brokers: readonly KnownBroker[]): Promise<Check> {
   const { cluster } = session
-  const moves = await progressOf(session, await movingPartitions(cluster), watchMs)
+  const moves = await progressOf(session, await movingPartitions(cluster), WATCH_MS)
   const drains = await Promise.all(brokers.map((broker) => drainOf(session, broker)))
   return checkMoves(
     moves,

@@ -17,10 +17,10 @@ export interface Check {
 export const problem = (what: string, todo: string): Finding => ({ level: 'problem', what, todo })
 export const remark = (what: string, todo: string): Finding => ({ level: 'remark', what, todo })
 
-const namesMax = 10
+const NAMES_MAX = 10
 
 /** The first names, and the number of the others. */
 export function some(names: readonly string[]): string {
-  const more = names.length - namesMax
-  return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+  const more = names.length - NAMES_MAX
+  return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }

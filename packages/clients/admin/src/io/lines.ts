@@ -1,8 +1,8 @@
 import { TextDecoder } from 'node:util'
 import { CommandError, LongLineError } from '@gregor/client'
 
-const lineFeed = 0x0a
-const carriageReturn = 0x0d
+const LINE_FEED = 0x0a
+const CARRIAGE_RETURN = 0x0d
 
 /**
  * The lines of a stream, grouped by how they arrive; without their line breaks, otherwise byte for byte. The last line needs no
@@ -19,7 +19,7 @@ export async function* linesOf(
   for await (const chunk of unmarked(stream)) {
     const lines: Buffer[] = []
     let at = 0
-    for (let end; (end = chunk.indexOf(lineFeed, at)) >= 0; at = end + 1) {
+    for (let end; (end = chunk.indexOf(LINE_FEED, at)) >= 0; at = end + 1) {
       const rest = chunk.subarray(at, end)
       const line = withoutReturn(begun.length === 0 ? rest : Buffer.concat([...begun, rest]))
       number++
@@ -39,7 +39,8 @@ export async function* linesOf(
   if (begunBytes > 0) yield [withoutReturn(Buffer.concat(begun))]
 }
 
-const withoutReturn = (line: Buffer): Buffer => (line[line.length - 1] === carriageReturn ? line.subarray(0, -1) : line)
+const withoutReturn = (line: Buffer): Buffer =>
+  line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line
 
 /** Byte-order marks, the longer ones first: the mark of UTF-32 begins with that of UTF-16. */
 const marks = [
@@ -49,7 +50,7 @@ const marks = [
   { bytes: Buffer.from([0xff, 0xfe]), encoding: 'utf-16le' },
   { bytes: Buffer.from([0xfe, 0xff]), encoding: 'utf-16be' }
 ] as const
-const markBytesMax = 4
+const MARK_BYTES_MAX = 4
 
 /**
  * The bytes of a stream without its byte-order mark. With a mark of UTF-16 (as written by PowerShell's `>`) the stream is
@@ -77,7 +78,7 @@ async function* unmarked(stream: AsyncIterable<Buffer | string>): AsyncGenerator
 }
 
 const mayGrowToMark = (head: Buffer): boolean =>
-  head.length < markBytesMax && marks.some(({ bytes }) => bytes.subarray(0, head.length).equals(head))
+  head.length < MARK_BYTES_MAX && marks.some(({ bytes }) => bytes.subarray(0, head.length).equals(head))
 
 function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
   const mark = marks.find(({ bytes }) => head.subarray(0, bytes.length).equals(bytes))

@@ -4,7 +4,7 @@ import type { Activity, TierProblem } from '@gregor/tier'
 import type { LeaderTier } from './tier-reports.ts'
 
 /** The limit of the alert GregorUploadsBehind. */
-const behindMsMax = 30 * 60_000
+const BEHIND_MS_MAX = 30 * 60_000
 
 /** One thing that goes wrong between partitions and the bucket. */
 export interface TierTrouble {
@@ -55,7 +55,7 @@ function failureOf({ topic, partition, atMs }: LeaderTier, problem: TierProblem)
 
 function backlogOf({ topic, partition, atMs, toUpload: { hold, sinceMs = atMs } }: LeaderTier): OfPartition[] {
   const forMs = atMs - sinceMs
-  if (forMs < behindMsMax) return []
+  if (forMs < BEHIND_MS_MAX) return []
   const { cause, todo } = hold === 'uncommitted' ? heldByTransaction : tooSlow
   return [{ key: cause, place: { topic, partition }, kind: 'behind', what: 'uploads are behind', forMs, cause, todo }]
 }

@@ -10,7 +10,7 @@ export interface AlterTopicOptions {
   readonly deleteConfig?: readonly string[]
 }
 
-const partitionsMs = 15_000
+const PARTITIONS_MS = 15_000
 
 /** `gregor topics alter TOPIC`. */
 export async function alterTopic(session: Session, name: string, options: AlterTopicOptions): Promise<Report> {
@@ -40,8 +40,8 @@ async function addPartitions({ cluster }: Session, name: string, total: number):
   const connection = await cluster.any()
   const { results } = await connection.request(
     CreatePartitionsApi,
-    { topics: [{ name, count: total, assignments: null }], timeoutMs: partitionsMs, validateOnly: false },
-    { extraMs: partitionsMs }
+    { topics: [{ name, count: total, assignments: null }], timeoutMs: PARTITIONS_MS, validateOnly: false },
+    { extraMs: PARTITIONS_MS }
   )
   const result = results[0]
   if (result === undefined) throw new CommandError(`topic ${name}: the broker did not report a result`)

@@ -13,7 +13,7 @@ export interface CreateTopicOptions {
 }
 
 /** How long the broker may wait for the leaders. */
-const creationMs = 15_000
+const CREATION_MS = 15_000
 
 /** `gregor topics create TOPIC`. */
 export async function createTopic({ cluster }: Session, name: string, options: CreateTopicOptions): Promise<Report> {
@@ -21,7 +21,7 @@ export async function createTopic({ cluster }: Session, name: string, options: C
   const { topics } = await connection.request(
     CreateTopicsApi,
     {
-      timeoutMs: creationMs,
+      timeoutMs: CREATION_MS,
       validateOnly: options.dryRun === true,
       topics: [
         {
@@ -33,7 +33,7 @@ export async function createTopic({ cluster }: Session, name: string, options: C
         }
       ]
     },
-    { min: 5, extraMs: creationMs }
+    { min: 5, extraMs: CREATION_MS }
   )
   const created = topics[0]
   if (created === undefined) throw new CommandError(`topic ${name}: the broker did not report a result`)

@@ -7,7 +7,7 @@ import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
 import { undeletable } from '../recovery/undelete-time.ts'
 
-const deletionMs = 15_000
+const DELETION_MS = 15_000
 
 /** `gregor topics delete TOPIC...`. Deletes as many as possible, and fails when one could not be deleted. */
 export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<Report> {
@@ -15,8 +15,8 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   const connection = await cluster.any()
   const { responses } = await connection.request(
     DeleteTopicsApi,
-    { topics: names.map((name) => ({ name, topicId: ZERO_TOPIC_ID })), timeoutMs: deletionMs },
-    { min: 6, extraMs: deletionMs }
+    { topics: names.map((name) => ({ name, topicId: ZERO_TOPIC_ID })), timeoutMs: DELETION_MS },
+    { min: 6, extraMs: DELETION_MS }
   )
   const deleted = responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ name }) => name ?? '')
   const failures = responses

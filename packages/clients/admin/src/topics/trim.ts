@@ -23,7 +23,7 @@ export interface TrimTopicOptions {
 /** Stands for the high watermark (DeleteRecords). */
 const HIGH_WATERMARK = -1
 /** How long the replicas may take. */
-const deletionMs = 15_000
+const DELETION_MS = 15_000
 
 /** `gregor topics trim TOPIC`. Trims as many partitions as possible, and fails when one could not be trimmed. */
 export async function trimTopic({ cluster }: Session, topic: string, options: TrimTopicOptions): Promise<Report> {
@@ -48,8 +48,8 @@ export async function trimTopic({ cluster }: Session, topic: string, options: Tr
     const asked = led.map(({ partition }) => ({ partitionIndex: partition, offset }))
     const { topics } = await connection.request(
       DeleteRecordsApi,
-      { topics: [{ name: topic, partitions: asked }], timeoutMs: deletionMs },
-      { extraMs: deletionMs }
+      { topics: [{ name: topic, partitions: asked }], timeoutMs: DELETION_MS },
+      { extraMs: DELETION_MS }
     )
     for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap(({ partitions: answered }) => answered)) {
       if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)

@@ -71,7 +71,7 @@ async function retentionOf(
 const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
 
 /** The part of retention.ms after which a record that is not done is in danger. */
-const nearRetention = 0.8
+const NEAR_RETENTION = 0.8
 
 /** What is wrong with a queue as a whole. */
 export function queueFindings(facts: QueueFacts): Finding[] {
@@ -87,7 +87,7 @@ function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Find
   return [...groupBy(partitions.filter(hasLag), ({ topic }) => topic)].flatMap(([topic, own]) => {
     const ageMs = 1000 * Math.max(...own.map(({ lagSeconds }) => lagSeconds ?? 0))
     const keptMs = retentionMs.get(topic) ?? Infinity
-    if (ageMs < nearRetention * keptMs) return []
+    if (ageMs < NEAR_RETENTION * keptMs) return []
     return problem(
       `group ${state.id} may lose records of ${topic}: the oldest that is not done is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
       `add workers, or keep records longer with \`gregor configs set topic ${topic} retention.ms=…\``

@@ -6,18 +6,18 @@ import {
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { answerText, isTemporary } from '../checked.ts'
 import type { Connection } from '../connection.ts'
-import { CoordinatorLink, coordinatorPatienceMs, isRemoved, retryPauseMs } from '../coordinator-link.ts'
+import { CoordinatorLink, COORDINATOR_PATIENCE_MS, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
 import { CommandError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** How long the other members wait for this one to release partitions; then it is removed. */
-const rebalanceTimeoutMs = 60_000
+const REBALANCE_TIMEOUT_MS = 60_000
 /** How long the coordinator may be unavailable after the user has stopped the command. */
-const leaveTimeoutMs = 5000
+const LEAVE_TIMEOUT_MS = 5000
 
 /** Special values of the member epoch (KIP-848). */
-const joining = 0
-const leaving = -1
+const JOINING = 0
+const LEAVING = -1
 
 /** Never aborts. */
 const never = new AbortController().signal
@@ -57,7 +57,7 @@ export class GroupMember {
   readonly #group: string
   readonly #options: MemberOptions
   readonly #coordinator: CoordinatorLink
-  #epoch = joining
+  #epoch = JOINING
   #assignment: Assignment = { incarnation: 0, topics: [] }
   #owned: Assignment['topics'] = []
   /** The partitions that the last heartbeat reported as owned. */
@@ -87,7 +87,7 @@ export class GroupMember {
    * Joins, and stays until `leave`. Resolves early when the user stops the command; rejects when the group refuses the member.
    */
   async join(): Promise<void> {
-    const delayMs = await this.#live(() => this.#epoch !== joining || this.#session.stopping.aborted)
+    const delayMs = await this.#live(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
     this.check()
     this.#living = this.#live(() => this.#ended, delayMs)
   }
@@ -143,12 +143,12 @@ export class GroupMember {
         this.#wake()
         return undefined
       }
-      const patienceMs = stopping.aborted ? leaveTimeoutMs : coordinatorPatienceMs
+      const patienceMs = stopping.aborted ? LEAVE_TIMEOUT_MS : COORDINATOR_PATIENCE_MS
       if (!said.passes || clock.monotonicMs() - since > patienceMs)
         throw new CommandError(`${what}: ${said.why}`, { errorCode: said.errorCode })
       if (said.errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
       else this.#coordinator.forget()
-      await pause(retryPauseMs, never)
+      await pause(RETRY_PAUSE_MS, never)
     }
   }
 
@@ -182,18 +182,18 @@ export class GroupMember {
     this.#session.stopping.removeEventListener('abort', this.#wake)
     this.#wake()
     await this.#living
-    if (this.#epoch === joining) return
+    if (this.#epoch === JOINING) return
     let why = ''
     for (let triesLeft = 4; triesLeft > 0; triesLeft--) {
       const said = await this.#try(async (connection, { memberId }) => {
-        const message = { groupId: this.#group, memberId, memberEpoch: leaving }
+        const message = { groupId: this.#group, memberId, memberEpoch: LEAVING }
         const { errorCode } = await connection.request(ConsumerGroupHeartbeatApi, message)
         return { errorCode, answer: undefined }
       })
       if ('answer' in said || isRemoved(said.errorCode)) return
       why = said.why
       this.#coordinator.forget()
-      await this.#session.pause(retryPauseMs, never)
+      await this.#session.pause(RETRY_PAUSE_MS, never)
     }
     this.#session.remark(
       `group ${this.#group}: the coordinator was not notified that this member leaves (${why}); the others get its partitions after its session timeout`
@@ -228,14 +228,14 @@ export class GroupMember {
   /** Resolves with the time until the next one, in milliseconds. */
   async #heartbeat(): Promise<number> {
     const owned = this.#owned
-    const joins = this.#epoch === joining
+    const joins = this.#epoch === JOINING
     // After a failure there may be another coordinator, or this one may have missed a request.
     const all = joins || this.#toldOwned === undefined
     const message = {
       groupId: this.#group,
       memberId: this.id,
       memberEpoch: this.#epoch,
-      ...(all ? { rebalanceTimeoutMs, ...this.#options.subscription } : {}),
+      ...(all ? { rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS, ...this.#options.subscription } : {}),
       topicPartitions: !all && this.#toldOwned === owned ? null : owned
     }
     let answer: ConsumerGroupHeartbeatResponse
@@ -282,7 +282,7 @@ export class GroupMember {
     this.#session.remark(
       `group ${this.#group} has removed this member: ${why}; joining again, records since its last commit may be repeated`
     )
-    this.#epoch = joining
+    this.#epoch = JOINING
     this.#owned = []
     this.#toldOwned = undefined
     this.#assign({ incarnation: this.#assignment.incarnation + 1, topics: [] })
@@ -292,8 +292,8 @@ export class GroupMember {
   /** The coordinator is unavailable or not ready: look it up again. */
   #troubled(why: string): number {
     this.#toldOwned = undefined
-    const hasJoined = this.#epoch !== joining || this.#assignment.incarnation > 0
+    const hasJoined = this.#epoch !== JOINING || this.#assignment.incarnation > 0
     this.#coordinator.failed(why, { waitsForEver: hasJoined && this.#options.outlastsCoordinator === true })
-    return retryPauseMs
+    return RETRY_PAUSE_MS
   }
 }

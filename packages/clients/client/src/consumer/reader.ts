@@ -7,10 +7,10 @@ import { CommandError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** How long a leader waits for the first record. */
-const waitMs = 200
-const bytesMax = 4 << 20
+const WAIT_MS = 200
+const BYTES_MAX = 4 << 20
 /** How long partitions may be without an available leader. */
-const retryMs = 30_000
+const RETRY_MS = 30_000
 
 /** The result of one fetch for a partition. */
 export interface Fetched {
@@ -72,7 +72,11 @@ export class PartitionReader {
   async #ask(leader: number, positions: readonly FetchPosition[]): Promise<FetchedPartition[] | string> {
     try {
       const connection = await this.#session.cluster.broker(leader)
-      return await fetchRecords(connection, positions, { waitMs, bytesMax, readCommitted: this.#readCommitted })
+      return await fetchRecords(connection, positions, {
+        waitMs: WAIT_MS,
+        bytesMax: BYTES_MAX,
+        readCommitted: this.#readCommitted
+      })
     } catch (error) {
       if (error instanceof CommandError) return error.message
       throw error
@@ -109,8 +113,8 @@ export class PartitionReader {
     }
     this.#leaders = undefined
     this.#failingSince ??= clock.monotonicMs()
-    if (clock.monotonicMs() - this.#failingSince > retryMs) throw new CommandError(failures[0]!)
-    await pause(waitMs)
+    if (clock.monotonicMs() - this.#failingSince > RETRY_MS) throw new CommandError(failures[0]!)
+    await pause(WAIT_MS)
   }
 }
 

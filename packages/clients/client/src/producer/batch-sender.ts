@@ -9,10 +9,10 @@ import { CommandError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** The newest version with topic names; later ones have ids. */
-const produceByNameMax = 12
+const PRODUCE_BY_NAME_MAX = 12
 /** How long a leader may wait for all in-sync replicas. */
-const replicationMs = 10_000
-const retryPauseMs = 100
+const REPLICATION_MS = 10_000
+const RETRY_PAUSE_MS = 100
 
 export interface SenderOptions {
   readonly acks: -1 | 0 | 1
@@ -93,7 +93,7 @@ export class BatchSender {
   async #pauseForRetry(sinceMs: number): Promise<boolean> {
     const { retryMs, until = new AbortController().signal } = this.#options
     if (this.#session.clock.monotonicMs() - sinceMs > retryMs) return false
-    await this.#session.pause(retryPauseMs, until)
+    await this.#session.pause(RETRY_PAUSE_MS, until)
     return !until.aborted
   }
 
@@ -104,16 +104,16 @@ export class BatchSender {
     const { acks } = this.#options
     const message = {
       acks,
-      timeoutMs: replicationMs,
+      timeoutMs: REPLICATION_MS,
       topicData: [{ name: this.#topic, topicId: ZERO_TOPIC_ID, partitionData: [{ index: partition, records: batch }] }]
     }
     try {
       const connection = await cluster.broker(leader)
       if (acks === 0) {
-        await connection.send(ProduceApi, message, { max: produceByNameMax })
+        await connection.send(ProduceApi, message, { max: PRODUCE_BY_NAME_MAX })
         return { baseOffset: -1, logAppendTimeMs: -1 }
       }
-      const range = { max: produceByNameMax, extraMs: replicationMs }
+      const range = { max: PRODUCE_BY_NAME_MAX, extraMs: REPLICATION_MS }
       const { responses } = await connection.request(ProduceApi, message, range)
       return answerOf(place, responses[0]?.partitionResponses[0])
     } catch (error) {

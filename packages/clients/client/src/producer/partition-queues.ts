@@ -1,9 +1,9 @@
 import { BatchBuilder, type NewRecord } from '@gregor/protocol'
 
 /** Bytes that may be queued; more make the reader of the input wait. */
-const waitingBytesMax = 32 << 20
+const WAITING_BYTES_MAX = 32 << 20
 /** About the size of a record without key and value. */
-const recordOverheadBytes = 16
+const RECORD_OVERHEAD_BYTES = 16
 
 interface Queue {
   readonly batches: BatchBuilder[]
@@ -49,7 +49,7 @@ export class PartitionQueues {
     let queue = this.#queues.get(partition)
     if (queue === undefined) this.#queues.set(partition, (queue = { batches: [], inFlight: 0 }))
     const { batchBytesMax } = this.#options
-    const bytes = recordOverheadBytes + (record.key?.length ?? 0) + (record.value?.length ?? 0)
+    const bytes = RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
     let batch = queue.batches.at(-1)
     if (batch === undefined) queue.batches.push((batch = new BatchBuilder()))
     else if (batch.bytes + bytes > batchBytesMax) {
@@ -66,7 +66,7 @@ export class PartitionQueues {
   /** Starts to write the queued records; resolves when there is room for more. Rejects when a batch could not be written. */
   async room(): Promise<void> {
     this.#start()
-    await this.#until(() => this.#waitingBytes < waitingBytesMax)
+    await this.#until(() => this.#waitingBytes < WAITING_BYTES_MAX)
   }
 
   /** Resolves when everything is written. */

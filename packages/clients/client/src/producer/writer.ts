@@ -3,7 +3,7 @@ import type { ClientContext } from '../context.ts'
 import { BatchSender, type Producer, RefusedError } from './batch-sender.ts'
 
 /** How long a partition may be without an available leader. */
-const retryMs = 30_000
+const RETRY_MS = 30_000
 
 export interface WriterOptions {
   readonly acks: -1 | 0 | 1
@@ -24,7 +24,7 @@ export class PartitionWriter {
   #producer: Promise<Producer> | undefined
 
   constructor(session: ClientContext, topic: string, options: WriterOptions) {
-    this.#sender = new BatchSender(session, topic, { acks: options.acks, retryMs })
+    this.#sender = new BatchSender(session, topic, { acks: options.acks, retryMs: RETRY_MS })
     this.#options = options
   }
 

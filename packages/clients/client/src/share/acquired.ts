@@ -1,5 +1,5 @@
 import { type BatchHeader, batchesOf, isControl, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
-import { decompressedBytesMax } from '../fetch.ts'
+import { DECOMPRESSED_BYTES_MAX } from '../fetch.ts'
 
 /** Offsets that a leader has locked for a member. */
 export interface AcquiredRange {
@@ -29,7 +29,7 @@ export class UnpackBudget {
   readonly #limits: UnpackLimits
   #usedBytes = 0
 
-  constructor(limits: UnpackLimits = { bytesMax: decompressedBytesMax, headersMax: Infinity }) {
+  constructor(limits: UnpackLimits = { bytesMax: DECOMPRESSED_BYTES_MAX, headersMax: Infinity }) {
     this.#limits = limits
   }
 

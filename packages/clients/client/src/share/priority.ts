@@ -3,7 +3,7 @@ import type { ShareConsumer } from './share-consumer.ts'
 type Take = ShareConsumer['take']
 
 /** As at the leaders, one take in so many begins with a lesser topic, so that none starves. */
-const takesPerReversal = 10
+const TAKES_PER_REVERSAL = 10
 
 /** A leader ranks only its own partitions by share.topic.priority, so this asks all leaders for the urgent topics first. */
 export function takeByPriority(
@@ -29,8 +29,8 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
 
 /** The lesser ranks take turns at being first, or one in the middle would starve between two busy ones. */
 function inTurn(ranks: string[][], take: number): string[][] {
-  if (take % takesPerReversal !== 0 || ranks.length < 2) return ranks
+  if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lesser = ranks.slice(1).toReversed()
-  const first = (take / takesPerReversal - 1) % lesser.length
+  const first = (take / TAKES_PER_REVERSAL - 1) % lesser.length
   return [...lesser.slice(first), ...lesser.slice(0, first), ranks[0]!]
 }

@@ -12,13 +12,13 @@ import { type Routes, routesOf } from './routes.ts'
 import { ShareMember, type ShareSubscription } from './share-member.ts'
 
 /** While there are no records, each leader is asked this often. */
-const roundMs = 250
+const ROUND_MS = 250
 /** New partitions are noticed after this time at the latest. */
-const routesMs = 10_000
-const newLeaderPauseMs = 100
-const defaultBytesMax = 8 << 20
+const ROUTES_MS = 10_000
+const NEW_LEADER_PAUSE_MS = 100
+const DEFAULT_BYTES_MAX = 8 << 20
 /** Shorter interruptions are not reported. */
-const quietMs = 5000
+const QUIET_MS = 5000
 
 /** Trying again does not help against these. */
 const finalCodes: ReadonlySet<number | undefined> = new Set([
@@ -157,7 +157,7 @@ export class ShareConsumer {
     let outcome = first
     for (let attempt = 0; this.#isDetached(lock); attempt++) {
       // A worker that is stopping still reports its last jobs.
-      if (attempt > 0) await pause(newLeaderPauseMs, new AbortController().signal)
+      if (attempt > 0) await pause(NEW_LEADER_PAUSE_MS, new AbortController().signal)
       if (this.#isClosed || clock.monotonicMs() >= endMs) {
         const why = outcome.status === 'done' ? lockIsGone.why : outcome.why
         return { status: 'failed', why, errorCode: ErrorCode.LEADER_NOT_AVAILABLE }
@@ -203,11 +203,11 @@ export class ShareConsumer {
     while (!isOver()) {
       this.#member.check()
       this.#alarm.reset()
-      const roundEndMs = Math.min(endMs, clock.monotonicMs() + roundMs)
+      const roundEndMs = Math.min(endMs, clock.monotonicMs() + ROUND_MS)
       const deliveries = await this.#askLeaders(options, roundEndMs)
       this.#judgeFaults({ mayThrow: deliveries.length === 0, hasAskedAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries
-      if (this.#isInGaps && clock.monotonicMs() < endMs + roundMs) continue
+      if (this.#isInGaps && clock.monotonicMs() < endMs + ROUND_MS) continue
       await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
       if (clock.monotonicMs() >= endMs) break
     }
@@ -216,7 +216,7 @@ export class ShareConsumer {
 
   /** The last leader of a round may wait for records until `endMs`. */
   async #askLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
-    const { topics, bytesMax = defaultBytesMax } = options
+    const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
       leader,
       partitions: topics === undefined ? all : all.filter(({ topic }) => topics.includes(topic))
@@ -244,7 +244,7 @@ export class ShareConsumer {
     this.#faults = []
     this.#isInGaps = false
     if (isStale) {
-      this.#routesEndMs = clock.monotonicMs() + routesMs
+      this.#routesEndMs = clock.monotonicMs() + ROUTES_MS
       const assignment = this.#options.everyPartition === true ? undefined : this.#member.assignment
       const metadata = await this.#noting(
         cluster.metadata(assignment === undefined ? this.#options.topics : this.#member.topics)
@@ -295,7 +295,7 @@ export class ShareConsumer {
     }
     const nowMs = this.#session.clock.monotonicMs()
     this.#trouble ??= { sinceMs: nowMs, told: false }
-    if (this.#trouble.told || nowMs - this.#trouble.sinceMs < quietMs) return
+    if (this.#trouble.told || nowMs - this.#trouble.sinceMs < QUIET_MS) return
     this.#trouble.told = true
     this.#session.remark(`cannot fetch records (${fault.message}); retrying`)
   }

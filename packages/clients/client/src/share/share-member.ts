@@ -6,14 +6,14 @@ import {
 import { CommandError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { checked, isTemporary } from '../checked.ts'
-import { CoordinatorLink, isRemoved, retryPauseMs } from '../coordinator-link.ts'
+import { CoordinatorLink, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
 import type { ConsumerSession } from './deliveries.ts'
 
 /** Special values of the member epoch. */
-const joining = 0
-const leaving = -1
+const JOINING = 0
+const LEAVING = -1
 /** The first assignment of a group is empty until its state is made. A member asks again after this time, then ever later. */
-const firstHurryMs = 50
+const FIRST_HURRY_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 
@@ -31,9 +31,9 @@ export class ShareMember {
   readonly #onChange: () => void
   readonly #coordinator: CoordinatorLink
   readonly #alarm: Alarm
-  #epoch = joining
+  #epoch = JOINING
   #assignment: ShareAssignment = []
-  #hurryMs = firstHurryMs
+  #hurryMs = FIRST_HURRY_MS
   #living: Promise<void> | undefined
   #failure: unknown
   #isLeaving = false
@@ -64,7 +64,7 @@ export class ShareMember {
   /** The coordinator is told at once. */
   subscribe(topics: readonly string[]): void {
     this.#topics = topics
-    this.#hurryMs = firstHurryMs
+    this.#hurryMs = FIRST_HURRY_MS
     this.#alarm.ring()
   }
 
@@ -73,7 +73,7 @@ export class ShareMember {
     const { pause, stopping } = this.#session
     while (!stopping.aborted) {
       const delayMs = await this.#heartbeat()
-      if (this.#epoch !== joining) {
+      if (this.#epoch !== JOINING) {
         this.#living = this.#live(delayMs)
         return
       }
@@ -91,10 +91,10 @@ export class ShareMember {
     this.#isLeaving = true
     this.#alarm.ring()
     await this.#living
-    for (let triesLeft = 2; triesLeft > 0 && this.#epoch !== joining; triesLeft--) {
+    for (let triesLeft = 2; triesLeft > 0 && this.#epoch !== JOINING; triesLeft--) {
       try {
-        await this.#send(leaving)
-        this.#epoch = joining
+        await this.#send(LEAVING)
+        this.#epoch = JOINING
       } catch (error) {
         if (!(error instanceof CommandError)) throw error
         this.#coordinator.forget()
@@ -121,14 +121,14 @@ export class ShareMember {
       return this.#accept(await this.#send(this.#epoch))
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
-      if (this.#epoch !== joining && isRemoved(error.errorCode ?? ErrorCode.NONE)) {
+      if (this.#epoch !== JOINING && isRemoved(error.errorCode ?? ErrorCode.NONE)) {
         // Its locks are not affected: they belong to its sessions with the leaders.
-        this.#epoch = joining
+        this.#epoch = JOINING
         return 0
       }
       if (!isTemporary(error)) throw error
       this.#coordinator.failed(error.message, { waitsForEver: this.#living !== undefined })
-      return retryPauseMs
+      return RETRY_PAUSE_MS
     }
   }
 
@@ -136,9 +136,9 @@ export class ShareMember {
     const { group } = this.#subscription
     const connection = await this.#coordinator.connection()
     // Nobody can join without a topic.
-    const topics = memberEpoch === joining && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
+    const topics = memberEpoch === JOINING && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
     // With the topics, the answer always has the assignment, so an answer that gets lost does no harm.
-    const subscribedTopicNames = memberEpoch === leaving ? null : topics
+    const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
     const answer = await connection.request(ShareGroupHeartbeatApi, message)
     checked(answer.errorCode, `group ${group} does not take this member`, answer.errorMessage)

@@ -27,10 +27,10 @@ export interface MemberName {
 }
 
 /** The leader acquires no more than `maxRecords`, even if it has to split a batch (KIP-1206). */
-const recordLimitMode = 1
+const RECORD_LIMIT_MODE = 1
 /** The first version with that mode, and with renewals. */
 const versions = { min: 2 }
-const closingEpoch = -1
+const CLOSING_EPOCH = -1
 
 /**
  * A share session with one leader, which takes one request at a time. It lives as long as its connection. Any failure of a whole
@@ -62,7 +62,7 @@ export class ShareSession {
       maxBytes: limits.bytesMax,
       maxRecords: limits.recordsMax,
       batchSize: limits.recordsMax,
-      shareAcquireMode: recordLimitMode,
+      shareAcquireMode: RECORD_LIMIT_MODE,
       topics: byTopicId(without(partitions, before), (own) =>
         own.map(({ partition }) => ({ partitionIndex: partition, acknowledgementBatches: [] }))
       ),
@@ -88,7 +88,7 @@ export class ShareSession {
 
   /** Never rejects: the end of the connection does the same, only without an answer to wait for. */
   async close(): Promise<void> {
-    const message = { ...this.#member, shareSessionEpoch: closingEpoch, topics: [] }
+    const message = { ...this.#member, shareSessionEpoch: CLOSING_EPOCH, topics: [] }
     try {
       if (this.open && this.#epoch > 0) await this.#connection.request(ShareAcknowledgeApi, message, versions)
     } catch (error) {

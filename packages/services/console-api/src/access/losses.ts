@@ -5,8 +5,8 @@ import { aclIn } from './acl-rows.ts'
 import type { AccessLoss, AccessLossesAnswer } from './answers.ts'
 import { lostBy, policyOf, rightText } from './policy.ts'
 
-const lossesMax = 100
-const timeoutMs = 5000
+const LOSSES_MAX = 100
+const TIMEOUT_MS = 5000
 
 /** Who loses what by a change of ACLs or users. Each broker tries it on its own recent callers. */
 export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer> {
@@ -57,7 +57,7 @@ async function lossesAt(
 ): Promise<AccessLossesAnswer | undefined> {
   try {
     const headers = { 'content-type': 'application/json' }
-    const answer = await caller.askBroker(broker, { method, url, headers, body: await body(), timeoutMs })
+    const answer = await caller.askBroker(broker, { method, url, headers, body: await body(), timeoutMs: TIMEOUT_MS })
     return answer.status === 200 ? (JSON.parse(answer.body.toString()) as AccessLossesAnswer) : undefined
   } catch (error) {
     if (error instanceof HttpError) return undefined
@@ -72,5 +72,5 @@ function newest(all: readonly AccessLoss[]): Pick<AccessLossesAnswer, 'losses' |
     const key = JSON.stringify([loss.principal, loss.host, loss.right])
     if (!distinct.has(key)) distinct.set(key, loss)
   }
-  return { losses: [...distinct.values()].slice(0, lossesMax), hasMore: distinct.size > lossesMax }
+  return { losses: [...distinct.values()].slice(0, LOSSES_MAX), hasMore: distinct.size > LOSSES_MAX }
 }

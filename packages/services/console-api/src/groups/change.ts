@@ -6,12 +6,12 @@ import { Fields } from '../fields.ts'
 import type { OffsetsMovedAnswer } from './answers.ts'
 import { unknownGroup } from './describe.ts'
 import { keepOffsets } from './kept-offsets.ts'
-import { type Move, moveRow, movesBytesMax, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
+import { type Move, moveRow, MOVES_BYTES_MAX, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
 /** Applies the moves of a preview, unless the group has members or has moved since. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
-  const body = await Fields.of(request, movesBytesMax)
+  const body = await Fields.of(request, MOVES_BYTES_MAX)
   const asked = movesIn(body)
   const moves = asked.filter(({ from, to }) => from !== to)
   if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')

@@ -3,13 +3,13 @@ import { partitionText } from '@gregor/client'
 import { type Caller, HttpError } from '@gregor/http'
 import type { GroupEventRow } from './answers.ts'
 
-const timeoutMs = 3000
+const TIMEOUT_MS = 3000
 
 /** Undefined when the coordinator does not tell it: the rest of a group's page is still worth showing. */
 export async function historyAt(caller: Caller, coordinator: number, group: string): Promise<GroupHistory | undefined> {
   try {
     const url = `/groups/history?group=${encodeURIComponent(group)}`
-    const { status, body } = await caller.askBroker(coordinator, { method: 'GET', url, timeoutMs })
+    const { status, body } = await caller.askBroker(coordinator, { method: 'GET', url, timeoutMs: TIMEOUT_MS })
     return status === 200 ? (JSON.parse(body.toString()) as GroupHistory) : undefined
   } catch (error) {
     if (error instanceof HttpError) return undefined

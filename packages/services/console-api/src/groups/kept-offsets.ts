@@ -13,7 +13,7 @@ export interface OffsetsChange {
   readonly isShare: boolean
 }
 
-const listedMax = 1000
+const LISTED_MAX = 1000
 
 /** Comes before the change, so that there is none without a way back. */
 export async function keepOffsets({ node, caller }: HttpRequest, { group, ...change }: OffsetsChange): Promise<void> {
@@ -47,7 +47,7 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
       partitions: moves.length,
       denied
     })
-    if (rows.length > listedMax) rows.pop()
+    if (rows.length > LISTED_MAX) rows.pop()
   })
   return rows
 }

@@ -12,8 +12,8 @@ import { mapInTurns } from './map-in-turns.ts'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read takes a whole batch, perhaps from a disk. What is left over is read by the next calls. */
-const readsMax = 200
-const bytesMax = 8 << 20
+const READS_MAX = 200
+const BYTES_MAX = 8 << 20
 
 /** Tells since when the first of some records waits. A node remembers the times of each timing apart. */
 type Timing = Part<RecordTimes> & { readonly timeOf: (records: FetchedRecords) => number }
@@ -40,8 +40,8 @@ export async function withLagSeconds(
   const unknown = await mapInTurns(node, groups, (lags) =>
     lags.filter((lag) => isWanted(lag) && times.get(lag) === undefined).sort(largestFirst)
   )
-  const chosen = positionsToRead(unknown, readsMax)
-  const read = await unreadTimes(session.cluster, chosen, { bytesMax, timeOf: timing.timeOf })
+  const chosen = positionsToRead(unknown, READS_MAX)
+  const read = await unreadTimes(session.cluster, chosen, { bytesMax: BYTES_MAX, timeOf: timing.timeOf })
   for (const lag of chosen) {
     const timeMs = read.get(positionText(lag))
     if (timeMs !== undefined) times.set(lag, timeMs)

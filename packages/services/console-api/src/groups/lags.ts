@@ -34,7 +34,7 @@ interface Lags {
 }
 
 /** A coordinator answers a request in one turn of its event loop. */
-const groupsPerRequest = 50
+const GROUPS_PER_REQUEST = 50
 
 /**
  * The lag of all groups that the caller may see, for every page that shows one. `missing` says why some may be absent. With
@@ -95,7 +95,7 @@ async function atCoordinators<Answer extends { readonly errorCode: number }>(
   const { found, missing } = await atBrokers(cluster, async (broker) => {
     const ids = groups.filter(({ coordinator }) => coordinator === broker).map(({ id }) => id)
     const answers = []
-    while (ids.length > 0) answers.push(...(await ask(await cluster.broker(broker), ids.splice(0, groupsPerRequest))))
+    while (ids.length > 0) answers.push(...(await ask(await cluster.broker(broker), ids.splice(0, GROUPS_PER_REQUEST))))
     return answers
   })
   const refused = found.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)

@@ -1,7 +1,7 @@
 import { nextTurn } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 
-const turnMs = 4
+const TURN_MS = 4
 
 /** `items.map(work)`, which lets the broker's clients have their turn in between. */
 export async function mapInTurns<Item, Result>(
@@ -14,7 +14,7 @@ export async function mapInTurns<Item, Result>(
   for (const item of items) {
     if (clock.monotonicMs() >= endMs) {
       await nextTurn({ scheduler })
-      endMs = clock.monotonicMs() + turnMs
+      endMs = clock.monotonicMs() + TURN_MS
     }
     results.push(work(item, results.length))
   }

@@ -12,7 +12,7 @@ export interface Move extends TopicPartition {
 }
 
 /** Of the moves of one group as JSON: enough for 100,000 partitions. */
-export const movesBytesMax = 8 << 20
+export const MOVES_BYTES_MAX = 8 << 20
 
 export function movesIn(body: Fields): Move[] {
   const moves = body.objects('moves').map((move) => ({

@@ -6,8 +6,8 @@ import { readRulesOf, registryOf } from '@gregor/registry'
 import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
 import type { NextRecord } from './answers.ts'
 
-const partitionsMax = 50
-const glimpseBytes = 80
+const PARTITIONS_MAX = 50
+const GLIMPSE_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
@@ -19,7 +19,7 @@ export async function nextRecords(
   const { session, caller } = request
   const found = new Map<string, NextRecord | 'end'>()
   const readable = positions.filter(({ topic }) => caller.may(rights.topic.read, topic))
-  await atLeaders(session.cluster, readable.slice(0, partitionsMax), async (leader, led) => {
+  await atLeaders(session.cluster, readable.slice(0, PARTITIONS_MAX), async (leader, led) => {
     for (const position of led) {
       const records = await recordsAt(leader, position)
       const record = typeof records === 'object' ? firstRecord(records) : records
@@ -58,9 +58,9 @@ async function decoded(
 /** The beginning of a text, or the size of other bytes. */
 export function glimpse(bytes: Buffer | null): string | null {
   if (bytes === null) return null
-  const isCut = bytes.length > glimpseBytes
+  const isCut = bytes.length > GLIMPSE_BYTES
   // As a stream, so that a character that is cut in two is held back.
-  const text = new TextDecoder().decode(bytes.subarray(0, glimpseBytes), { stream: isCut })
+  const text = new TextDecoder().decode(bytes.subarray(0, GLIMPSE_BYTES), { stream: isCut })
   if (text.includes('\0') || text.includes('\uFFFD')) return `(${bytes.length} bytes)`
   return isCut ? `${text}…` : text
 }

@@ -42,7 +42,7 @@ const commits: OffsetStore = {
 }
 
 /** In a share group, `share.auto.offset.reset` decides where a partition with this start offset begins. */
-const noStart = -1
+const NO_START = -1
 
 const startOffsets: OffsetStore = {
   isShare: true,
@@ -51,7 +51,7 @@ const startOffsets: OffsetStore = {
     const emptied = emptiedTopics(moves, await this.read(coordinator, group))
     const offsets = moves
       .filter(({ topic }) => !emptied.includes(topic))
-      .map((at) => ({ ...at, offset: at.to ?? noStart }))
+      .map((at) => ({ ...at, offset: at.to ?? NO_START }))
     if (offsets.length > 0) await alterShareOffsets(coordinator, group, offsets)
     if (emptied.length === 0) return
     const topics = emptied.map((topicName) => ({ topicName }))

@@ -1,6 +1,6 @@
 import type { PartitionLag } from '@gregor/admin/groups'
 
-const rememberedMax = 20_000
+const REMEMBERED_MAX = 20_000
 
 /** The times of oldest unread records. They never change, so a group that stands still is read once. */
 export class RecordTimes {
@@ -20,7 +20,7 @@ export class RecordTimes {
 
   set(lag: PartitionLag, timeMs: number): void {
     this.#times.set(this.#keyOf(lag), { timeMs, endOffset: lag.endOffset })
-    if (this.#times.size > rememberedMax) this.#times.delete(this.#times.keys().next().value!)
+    if (this.#times.size > REMEMBERED_MAX) this.#times.delete(this.#times.keys().next().value!)
   }
 
   #keyOf({ topic, partition, committedOffset }: PartitionLag): string {

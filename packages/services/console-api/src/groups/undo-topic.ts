@@ -6,18 +6,18 @@ import type { HttpNode } from '@gregor/http'
 import { buildRecordBatch, compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import { asBroker } from '../as-broker.ts'
-import { movesBytesMax } from './moves.ts'
+import { MOVES_BYTES_MAX } from './moves.ts'
 
 /** A topic, so that every broker can undo a change, also after a restart. It is created when it is first needed. */
 const place = { topic: '__gregor_undo', partition: 0 }
-const keptMs = 24 * 3_600_000
-const replicasMax = 3
+const KEPT_MS = 24 * 3_600_000
+const REPLICAS_MAX = 3
 const config = {
   'cleanup.policy': 'delete',
   'compression.type': 'producer',
-  'retention.ms': String(keptMs),
+  'retention.ms': String(KEPT_MS),
   'retention.bytes': '-1',
-  'max.message.bytes': String(2 * movesBytesMax),
+  'max.message.bytes': String(2 * MOVES_BYTES_MAX),
   // Offsets are often moved while brokers are down.
   'min.insync.replicas': '1'
 }
@@ -46,7 +46,7 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
   if (!exists(node)) return
   await asBroker(node, async (session) => {
     const { leader } = await reach(session)
-    const [start] = found([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - keptMs))
+    const [start] = found([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - KEPT_MS))
     for (let { offset } = start!; offset >= 0;) {
       const [fetched] = await fetchRecords(leader, [{ ...place, offset }], { waitMs: 0, bytesMax: 256 << 10 })
       if (fetched === undefined) return
@@ -70,7 +70,7 @@ function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRe
 const exists = (node: HttpNode): boolean => node.metadata.image.topicByName(place.topic) !== undefined
 
 async function create(node: HttpNode, session: Session): Promise<void> {
-  const replicationFactor = Math.min(replicasMax, (await session.cluster.brokers()).size)
+  const replicationFactor = Math.min(REPLICAS_MAX, (await session.cluster.brokers()).size)
   try {
     await createTopic(session, place.topic, { partitions: 1, replicationFactor, config })
   } catch (error) {

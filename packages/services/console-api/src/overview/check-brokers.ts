@@ -10,7 +10,7 @@ interface BrokerFacts {
 }
 
 /** As in `gregor doctor`. */
-const skewMsMax = 2000
+const SKEW_MS_MAX = 2000
 
 export function checkBrokers(brokers: readonly BrokerFacts[], vitals: readonly HeardVitals[]): Verdict {
   const findings = [...brokers.flatMap((broker) => absence(broker) ?? []), ...clocksApart(vitals)]
@@ -51,7 +51,7 @@ function clocksApart(vitals: readonly HeardVitals[]): Finding[] {
   const [first, last] = [sorted[0], sorted.at(-1)]
   if (first === undefined || last === undefined) return []
   const apartMs = last.clock.aheadMs - first.clock.aheadMs
-  if (apartMs - first.clock.uncertainMs - last.clock.uncertainMs <= skewMsMax) return []
+  if (apartMs - first.clock.uncertainMs - last.clock.uncertainMs <= SKEW_MS_MAX) return []
   return [
     {
       condition: 'clocks-apart',

@@ -5,8 +5,8 @@ import type { Vitals } from '../vitals/vitals.ts'
 import { brokerSubject, type Finding, unknown, type Verdict, verdict } from './conditions.ts'
 import { roughly } from './words.ts'
 
-const soonMs = 6 * 3_600_000
-const yearMs = 365 * 86_400_000
+const SOON_MS = 6 * 3_600_000
+const YEAR_MS = 365 * 86_400_000
 
 interface Disk extends BrokerDir {
   readonly broker: number
@@ -26,7 +26,7 @@ export function checkDisks(vitals: readonly Vitals[]): Verdict {
   const free = disks.flatMap(({ freeBytes }) => freeBytes ?? [])
   if (free.length === 0) return unknown('Disks', 'No broker has told its free room', findings)
   const leftMs = Math.min(...disks.map((disk) => disk.leftMs))
-  const forecast = leftMs < yearMs ? `, room for ${roughly(leftMs)}` : ''
+  const forecast = leftMs < YEAR_MS ? `, room for ${roughly(leftMs)}` : ''
   return verdict(
     'Disks',
     findings,
@@ -47,7 +47,7 @@ function troubleOf({ broker, path, failure, isShort, freeBytes, leftMs }: Disk):
     const title = `Broker ${broker} refuses records because a log dir is nearly full`
     return { condition: 'disk-short', title, detail: `${free}, less than \`log.dir.reserved.bytes\`.` }
   }
-  if (leftMs >= soonMs) return undefined
+  if (leftMs >= SOON_MS) return undefined
   const title = `A log dir of broker ${broker} will be full in ${roughly(leftMs)}`
   return { condition: 'disk-fills', title, detail: `${free}. The time is estimated from the last hour.` }
 }

@@ -13,13 +13,13 @@ export interface WatchedGroup extends Group {
   readonly lastLoss?: string | undefined
 }
 
-const behindSeconds = 60
+const BEHIND_SECONDS = 60
 /** A group without members that is further behind was given up, and would be a warning for ever. */
-const abandonedSeconds = 86_400
+const ABANDONED_SECONDS = 86_400
 /** Longer than consumers take between two commits. */
-const trendMs = 120_000
+const TREND_MS = 120_000
 /** So many groups get a line of their own. */
-export const namedGroupsMax = 3
+export const NAMED_GROUPS_MAX = 3
 
 /** Tells a group that falls behind from one that catches up. */
 export class LagTrend {
@@ -27,7 +27,7 @@ export class LagTrend {
 
   add(groups: readonly Group[], nowMs: number): WatchedGroup[] {
     const lags = new Map(groups.filter(isLate).map(({ id, lag }) => [id, lag]))
-    this.#looks = [...this.#looks.filter(({ atMs }) => nowMs - atMs <= trendMs), { atMs: nowMs, lags }]
+    this.#looks = [...this.#looks.filter(({ atMs }) => nowMs - atMs <= TREND_MS), { atMs: nowMs, lags }]
     return groups.map((group) => {
       const before = this.#looks.find((look) => look.lags.has(group.id))?.lags.get(group.id) ?? group.lag
       return { ...group, growth: (group.lag ?? 0) - (before ?? 0) }
@@ -36,7 +36,7 @@ export class LagTrend {
 }
 
 function isLate({ lagSeconds, state }: Group): boolean {
-  return lagSeconds !== null && lagSeconds >= behindSeconds && (state !== 'Empty' || lagSeconds < abandonedSeconds)
+  return lagSeconds !== null && lagSeconds >= BEHIND_SECONDS && (state !== 'Empty' || lagSeconds < ABANDONED_SECONDS)
 }
 
 /** Those that are late and do not catch up, worst first. */
@@ -46,8 +46,8 @@ export function groupsBehind(groups: readonly WatchedGroup[]): WatchedGroup[] {
 
 export function checkGroups(groups: readonly WatchedGroup[], missing: readonly string[], measuredMs: number): Verdict {
   const behind = groupsBehind(groups)
-  const findings = behind.slice(0, namedGroupsMax).map((group) => findingOf(group, measuredMs))
-  const rest = behind.slice(namedGroupsMax)
+  const findings = behind.slice(0, NAMED_GROUPS_MAX).map((group) => findingOf(group, measuredMs))
+  const rest = behind.slice(NAMED_GROUPS_MAX)
   if (rest.length > 0) {
     findings.push({
       condition: 'group-behind',

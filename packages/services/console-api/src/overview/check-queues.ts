@@ -5,7 +5,7 @@ import { brokerSubject, type Finding, type Verdict } from './conditions.ts'
 import { counted } from './words.ts'
 
 /** The limit of the alert. */
-const retentionUsedMax = 0.8
+const RETENTION_USED_MAX = 0.8
 
 /** Locks are no reason here: workers that hold all that they may are busy. */
 const stallDetails: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ type GroupFinding = Omit<Finding, 'subjects'> & { readonly group: string }
 function expiring(vitals: readonly Vitals[]): GroupFinding[] {
   return vitals
     .flatMap(({ retentionUsed = [] }) => retentionUsed)
-    .filter(([, part]) => part > retentionUsedMax)
+    .filter(([, part]) => part > RETENTION_USED_MAX)
     .map(([group, part]) => ({
       condition: 'queue-expires',
       group,

@@ -2,13 +2,13 @@ import type { QuorumNode, QuorumView } from '../quorum/answers.ts'
 import { type Finding, type Verdict, verdict } from './conditions.ts'
 import { counted, theyAre } from './words.ts'
 
-const lagMax = 1000
+const LAG_MAX = 1000
 const subjects = [{ type: 'quorum' }] as const
 
 export function checkQuorum({ leader, members, spare, summary }: QuorumView, nodeId: number): Verdict {
   if (leader === null) return { findings: [noController(nodeId)] }
   const silent = members.filter(({ isVoter, state }) => isVoter && state === 'silent')
-  const findings = members.filter(({ lag }) => Number(lag) > lagMax).map(lagging)
+  const findings = members.filter(({ lag }) => Number(lag) > LAG_MAX).map(lagging)
   if (silent.length > 0 && spare <= 0) {
     findings.push({
       condition: 'quorum-at-risk',

@@ -5,15 +5,15 @@ import { scheduledIn } from '../groups/lag-total.ts'
 import { type GroupLag, groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
 import { Recent } from '../vitals/recent.ts'
-import { checkGroups, groupsBehind, LagTrend, namedGroupsMax } from './check-groups.ts'
+import { checkGroups, groupsBehind, LagTrend, NAMED_GROUPS_MAX } from './check-groups.ts'
 import { checkTransactions } from './check-transactions.ts'
 import { unknown, type Verdict } from './conditions.ts'
 import { roughly } from './words.ts'
 
-const groupsFreshMs = 5000
+const GROUPS_FRESH_MS = 5000
 /** All partitions are asked for their producers. */
-const transactionsFreshMs = 15_000
-const watchesMax = 50
+const TRANSACTIONS_FRESH_MS = 15_000
+const WATCHES_MAX = 50
 
 /** The groups and transactions that one caller may see. They take many requests, so its tabs share the result. */
 class ClientWatch {
@@ -26,8 +26,8 @@ class ClientWatch {
   constructor(node: HttpNode, caller: Caller) {
     this.#node = node
     this.#caller = caller
-    this.#groups = new Recent(node, groupsFreshMs, () => this.#checkGroups())
-    this.#transactions = new Recent(node, transactionsFreshMs, async () => {
+    this.#groups = new Recent(node, GROUPS_FRESH_MS, () => this.#checkGroups())
+    this.#transactions = new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
       const { transactions, missing } = await openTransactions({ node, caller })
       return checkTransactions(transactions, missing)
     })
@@ -52,7 +52,7 @@ class ClientWatch {
     const watched = this.#trend.add(groups.map(withoutScheduled), nowMs)
     const named = new Set(
       groupsBehind(watched)
-        .slice(0, namedGroupsMax)
+        .slice(0, NAMED_GROUPS_MAX)
         .map(({ id }) => id)
     )
     const losses = await Promise.all(
@@ -90,6 +90,6 @@ export function checkClients(node: HttpNode, caller: Caller): Promise<Verdict[]>
   // The map is in the order of use.
   byCaller.delete(key)
   byCaller.set(key, watch)
-  if (byCaller.size > watchesMax) byCaller.delete(byCaller.keys().next().value!)
+  if (byCaller.size > WATCHES_MAX) byCaller.delete(byCaller.keys().next().value!)
   return watch.verdicts()
 }

@@ -1,9 +1,9 @@
 import type { ClusterProblem } from './answers.ts'
 import { conditions, type Finding } from './conditions.ts'
 
-const subjectsMax = 4
+const SUBJECTS_MAX = 4
 /** What nobody has seen for so long may have ended meanwhile. */
-const forgetMs = 30_000
+const FORGET_MS = 30_000
 const order = Object.keys(conditions)
 
 /** Makes problems of findings. For those that do not know their beginning, it remembers when they were first seen. */
@@ -11,7 +11,7 @@ export class ProblemList {
   readonly #seen = new Map<string, { readonly firstMs: number; readonly lastMs: number }>()
 
   of(findings: readonly Finding[], nowMs: number): ClusterProblem[] {
-    for (const [id, { lastMs }] of this.#seen) if (nowMs - lastMs > forgetMs) this.#seen.delete(id)
+    for (const [id, { lastMs }] of this.#seen) if (nowMs - lastMs > FORGET_MS) this.#seen.delete(id)
     return findings
       .toSorted((a, b) => order.indexOf(a.condition) - order.indexOf(b.condition))
       .flatMap((finding) => this.#problemOf(finding, nowMs) ?? [])
@@ -34,8 +34,8 @@ export class ProblemList {
       detail,
       sinceMs,
       isSinceKnown: finding.sinceMs !== undefined,
-      subjects: subjects.slice(0, subjectsMax),
-      moreSubjects: Math.max(0, subjects.length - subjectsMax),
+      subjects: subjects.slice(0, SUBJECTS_MAX),
+      moreSubjects: Math.max(0, subjects.length - SUBJECTS_MAX),
       nextStep,
       runbook
     }

@@ -10,7 +10,7 @@ import { readQuorum } from './read.ts'
 import { marginOf } from './view.ts'
 
 /** A new voter has to catch up, and the change has to be committed. */
-const changeMs = 20_000
+const CHANGE_MS = 20_000
 
 export const quorumRoutes = (local: LocalNode): readonly Route[] => [
   {
@@ -53,12 +53,12 @@ async function addVoter(request: HttpRequest): Promise<Answer> {
     AddRaftVoterApi,
     {
       clusterId: null,
-      timeoutMs: changeMs,
+      timeoutMs: CHANGE_MS,
       voterId: nodeId,
       voterDirectoryId: directoryId,
       listeners: [{ name: 'CONTROLLER', host, port }]
     },
-    { extraMs: changeMs }
+    { extraMs: CHANGE_MS }
   )
   checked(errorCode, `node ${nodeId} is no voter yet`, errorMessage)
   request.caller.changed({ operation: 'AddRaftVoter', resource: `node ${nodeId}`, details: 'was an observer' })
@@ -71,7 +71,7 @@ async function removeVoter(request: HttpRequest): Promise<Answer> {
   const { errorCode, errorMessage } = await connection.request(
     RemoveRaftVoterApi,
     { clusterId: null, voterId: nodeId, voterDirectoryId: directoryId },
-    { extraMs: changeMs }
+    { extraMs: CHANGE_MS }
   )
   checked(errorCode, `node ${nodeId} was not removed`, errorMessage)
   request.caller.changed({ operation: 'RemoveRaftVoter', resource: `node ${nodeId}`, details: 'was a voter' })

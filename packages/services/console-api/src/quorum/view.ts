@@ -6,9 +6,9 @@ import type { QuorumNode, QuorumView } from './answers.ts'
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
 
-const silentMs = 5000
+const SILENT_MS = 5000
 /** The controller has found a fenced broker dead already. */
-const fencedSilentMs = 1000
+const FENCED_SILENT_MS = 1000
 
 /** `state` is what the leader tells, if one does. */
 export function quorumView(image: Image, state: QuorumState | undefined): QuorumView {
@@ -18,7 +18,7 @@ export function quorumView(image: Image, state: QuorumState | undefined): Quorum
   const leaderNowMs = state.members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
   const members = state.members.map(({ id, directoryId, role, lag, lastFetchMs }): QuorumNode => {
     const known = image.quorumMembers.get(BrokerId(id))
-    const patienceMs = image.brokers.get(BrokerId(id))?.fenced === true ? fencedSilentMs : silentMs
+    const patienceMs = image.brokers.get(BrokerId(id))?.fenced === true ? FENCED_SILENT_MS : SILENT_MS
     const following = leaderNowMs - (lastFetchMs ?? 0) > patienceMs ? 'silent' : 'following'
     return {
       id,

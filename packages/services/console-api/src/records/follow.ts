@@ -11,8 +11,8 @@ import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf } from './view.ts'
 
 /** After records. It makes the rows of one event the limit for a second. */
-const pauseMs = 1000
-const idlePauseMs = 300
+const PAUSE_MS = 1000
+const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }
 
 /** Streams records as they are written. */
@@ -41,7 +41,7 @@ export async function follow(request: HttpRequest): Promise<Answer> {
       const event = { ...progress, notes: [...silence, ...progress.notes] }
       if (progress !== nothing || told !== silence.join()) await send({ id: tail.id, data: JSON.stringify(event) })
       told = silence.join()
-      await session.pause(progress === nothing ? idlePauseMs : pauseMs, signal)
+      await session.pause(progress === nothing ? IDLE_PAUSE_MS : PAUSE_MS, signal)
     }
   })
 }

@@ -5,7 +5,7 @@ import { topicOf } from '../topics/topic-of.ts'
 import type { ResentRecords } from './answers.ts'
 import { TopicReader } from './read/topic-reader.ts'
 
-const recordsMax = 1000
+const RECORDS_MAX = 1000
 
 /**
  * Writes records again, byte for byte and with the time of now. They go one by one in the order of their offsets, and the
@@ -45,8 +45,8 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
 
 function placesOf(fields: Fields): { partition: number; offset: number }[] {
   const records = fields.objects('records')
-  if (records.length === 0 || records.length > recordsMax)
-    throw new HttpError(400, `Choose 1 to ${recordsMax} records.`)
+  if (records.length === 0 || records.length > RECORDS_MAX)
+    throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
   return records
     .map((record) => ({ partition: record.integer('partition'), offset: record.offset('offset') }))
     .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)

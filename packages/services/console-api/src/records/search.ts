@@ -8,9 +8,9 @@ import { shared } from './read/shared.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf } from './view.ts'
 
-const reportEveryMs = 200
+const REPORT_EVERY_MS = 200
 /** A scan needs no seat up to here, so that looking at a topic never waits for the searches of others. */
-const seatlessBytes = 8 << 20
+const SEATLESS_BYTES = 8 << 20
 
 /** Streams the records of a range that pass a filter. */
 export async function search(request: HttpRequest): Promise<Answer> {
@@ -34,11 +34,11 @@ async function drive({ node, caller, signal }: HttpRequest, scan: Scan, send: Se
   let stop: ScanStop | undefined
   try {
     while (stop === undefined && !signal.aborted) {
-      if (node.clock.monotonicMs() - reportedMs >= reportEveryMs) {
+      if (node.clock.monotonicMs() - reportedMs >= REPORT_EVERY_MS) {
         await send({ data: JSON.stringify(scan.report()) })
         reportedMs = node.clock.monotonicMs()
       }
-      stop = (await scan.step()) ?? (scan.bytes > seatlessBytes ? seats.claim(user, scan) : undefined)
+      stop = (await scan.step()) ?? (scan.bytes > SEATLESS_BYTES ? seats.claim(user, scan) : undefined)
     }
   } finally {
     seats.leave(user, scan)

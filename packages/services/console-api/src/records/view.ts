@@ -3,7 +3,7 @@ import type { ReadAs } from './answers.ts'
 import type { ReadOptions } from './read/topic-reader.ts'
 import { type Filter, filterScopes } from './work/filter.ts'
 
-const searchBytesMax = 1000
+const SEARCH_BYTES_MAX = 1000
 
 export function readOptionsOf(fields: Fields): ReadOptions {
   const readAs = (name: string): ReadAs => (fields.has(name) ? fields.oneOf(name, ['auto', 'text', 'hex']) : 'auto')
@@ -12,7 +12,7 @@ export function readOptionsOf(fields: Fields): ReadOptions {
 
 export function filterOf(fields: Fields): Filter {
   return {
-    search: fields.has('search') ? fields.text('search', searchBytesMax) : '',
+    search: fields.has('search') ? fields.text('search', SEARCH_BYTES_MAX) : '',
     scope: fields.has('scope') ? fields.oneOf('scope', filterScopes) : 'all',
     key: fields.has('key') ? fields.anyText('key') : undefined
   }

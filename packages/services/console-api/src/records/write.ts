@@ -8,15 +8,15 @@ import type { RecordPlace } from './answers.ts'
 import { encodeText } from './encode.ts'
 
 /** For the names of fields, and for text that is longer than its bytes. */
-const bodySpareBytes = 1 << 20
-const headersMax = 1000
-const suggestionsMax = 20
+const BODY_SPARE_BYTES = 1 << 20
+const HEADERS_MAX = 1000
+const SUGGESTIONS_MAX = 20
 const keyName = 'The key'
 
 /** Writes the record of the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, rights.topic.write)
-  const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + bodySpareBytes)
+  const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
   const record = {
     key: await bytesOf(request, fields.object('key'), keyName),
     value: await bytesOf(request, fields.object('value'), 'The value'),
@@ -39,7 +39,8 @@ async function headersOf(
   request: HttpRequest,
   drafts: readonly Fields[]
 ): Promise<{ key: string; value: Buffer | null }[]> {
-  if (drafts.length > headersMax) throw new HttpError(400, `A record of the console has at most ${headersMax} headers.`)
+  if (drafts.length > HEADERS_MAX)
+    throw new HttpError(400, `A record of the console has at most ${HEADERS_MAX} headers.`)
   const headers = []
   for (const [index, draft] of drafts.entries()) {
     headers.push({
@@ -101,5 +102,5 @@ async function schemaOf({ node, caller, param }: HttpRequest, draft: Fields, nam
 export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
   const search = (query.get('search') ?? '').toLowerCase()
   const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))
-  return subjects.toSorted((a, b) => a.length - b.length).slice(0, suggestionsMax)
+  return subjects.toSorted((a, b) => a.length - b.length).slice(0, SUGGESTIONS_MAX)
 }

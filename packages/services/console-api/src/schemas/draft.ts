@@ -6,16 +6,16 @@ import type { SchemaText, SchemaTrial, SubjectVersion } from './answers.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
 /** A schema of 1 MiB, indented and escaped. */
-const bodyBytesMax = 3 << 20
+const BODY_BYTES_MAX = 3 << 20
 
 type Draft = Pick<SchemaText, 'subject' | 'schema' | 'schemaType' | 'references'>
 
 async function draftOf(request: HttpRequest): Promise<Draft> {
-  const body = await Fields.of(request, bodyBytesMax)
+  const body = await Fields.of(request, BODY_BYTES_MAX)
   return {
     subject: body.text('subject'),
     schemaType: body.oneOf('schemaType', schemaTypes),
-    schema: body.text('schema', bodyBytesMax),
+    schema: body.text('schema', BODY_BYTES_MAX),
     references: body.objects('references').map((reference) => ({
       name: reference.text('name'),
       subject: reference.text('subject'),

@@ -1,13 +1,13 @@
 import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 
-const lineLengthMax = 80
+const LINE_LENGTH_MAX = 80
 /** Longer schemas would hold up the broker, and are shown as they are stored. */
-const lengthMax = 128 << 10
-const depthMax = 64
+const LENGTH_MAX = 128 << 10
+const DEPTH_MAX = 64
 
 /** JSON with a line for each field of a record, which is how people write schemas and what makes a diff short. */
 export function indented(text: string): string {
-  const parsed = text.length > lengthMax ? undefined : parseJson(text, depthMax)
+  const parsed = text.length > LENGTH_MAX ? undefined : parseJson(text, DEPTH_MAX)
   return parsed?.ok === true ? layOut(parsed.value, '', true) : text
 }
 
@@ -31,7 +31,7 @@ function layOut(json: Json, indent: string, isOpen: boolean): string {
 function enclosed(brackets: '[]' | '{}', items: readonly string[], indent: string, isOpen: boolean): string {
   if (items.length === 0) return brackets
   const length = items.reduce((sum, item) => sum + item.length + 2, indent.length)
-  if (isOpen || length > lineLengthMax || items.some((item) => item.includes('\n')))
+  if (isOpen || length > LINE_LENGTH_MAX || items.some((item) => item.includes('\n')))
     return `${brackets[0]}\n${indent}  ${items.join(`,\n${indent}  `)}\n${indent}${brackets[1]}`
   return brackets === '[]' ? `[${items.join(', ')}]` : `{ ${items.join(', ')} }`
 }

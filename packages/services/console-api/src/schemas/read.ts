@@ -4,7 +4,7 @@ import type { SchemaText, SchemaVersionAnswer, SubjectAnswer, SubjectsAnswer, Su
 import { indented } from './indented.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
-const referrersMax = 100
+const REFERRERS_MAX = 100
 
 export async function listSubjects(request: HttpRequest): Promise<SubjectsAnswer> {
   const { node, caller } = request
@@ -54,7 +54,7 @@ export async function describeVersion(
   // Ids are counted in each context.
   const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
   const [own = [], ...referring] = await Promise.all(
-    [text.id, ...referrers.slice(0, referrersMax)].map((id) =>
+    [text.id, ...referrers.slice(0, REFERRERS_MAX)].map((id) =>
       registry.find<SubjectVersion[]>('GET', url`/schemas/ids/${id}/versions?subject=${context}`)
     )
   )

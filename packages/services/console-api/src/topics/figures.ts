@@ -8,9 +8,9 @@ import { sizesOf } from './extents.ts'
 import { offsetsAt } from './offsets.ts'
 
 /** In ListOffsets (KIP-734). */
-const largestTimestamp = -3
+const LARGEST_TIMESTAMP = -3
 /** So many partitions take a leader a few milliseconds. */
-const partitionsAtOnce = 250
+const PARTITIONS_AT_ONCE = 250
 
 const activities: Part<WeakMap<PartitionImage, Activity>> = { open: () => new WeakMap() }
 
@@ -49,8 +49,8 @@ async function measureAll(
   all: readonly PartitionImage[]
 ): Promise<Map<PartitionImage, Measured>> {
   const measured = new Map<PartitionImage, Measured>()
-  for (let first = 0; first < all.length && !request.signal.aborted; first += partitionsAtOnce) {
-    const partitions = all.slice(first, first + partitionsAtOnce)
+  for (let first = 0; first < all.length && !request.signal.aborted; first += PARTITIONS_AT_ONCE) {
+    const partitions = all.slice(first, first + PARTITIONS_AT_ONCE)
     const [active, sizes] = await Promise.all([activitiesOf(request, partitions), sizesOf(request, partitions)])
     for (const partition of partitions)
       measured.set(partition, { ...active.get(partition), bytes: sizes(partition.leader, partition) })
@@ -71,7 +71,7 @@ async function activitiesOf(
     Array.from(ends, ([partition, { offset }]) => [partition, nextActivity(known.get(partition), offset, nowMs)])
   )
   const moved = [...active.keys()].filter((partition) => active.get(partition)!.lastWriteMs === undefined)
-  for (const [partition, { timestamp }] of await offsetsAt(session.cluster, moved, largestTimestamp)) {
+  for (const [partition, { timestamp }] of await offsetsAt(session.cluster, moved, LARGEST_TIMESTAMP)) {
     active.set(partition, { ...active.get(partition)!, lastWriteMs: timestamp })
   }
   for (const [partition, activity] of active) known.set(partition, activity)

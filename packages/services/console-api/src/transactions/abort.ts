@@ -9,7 +9,7 @@ import type { Fields } from '../fields.ts'
 import { surveyTransactions } from './survey.ts'
 
 /** The type of key for a transactional id in FindCoordinator. */
-const transactionKey = 1
+const TRANSACTION_KEY = 1
 
 const ended = (): HttpError => new HttpError(409, 'Nothing was aborted: this transaction has ended meanwhile.')
 
@@ -45,7 +45,7 @@ async function coordinatorOf(cluster: Cluster, id: string): Promise<Connection> 
   const connection = await cluster.any()
   const { coordinators } = await connection.request(
     FindCoordinatorApi,
-    { keyType: transactionKey, coordinatorKeys: [id] },
+    { keyType: TRANSACTION_KEY, coordinatorKeys: [id] },
     { min: 4 }
   )
   const found = coordinators[0]!

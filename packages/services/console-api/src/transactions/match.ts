@@ -10,7 +10,7 @@ export interface OpenWrite extends TopicPartition, ProducerState {
 }
 
 /** As in the alert GregorTransactionHangs. */
-const hangsAfterMs = 15 * 60_000
+const HANGS_AFTER_MS = 15 * 60_000
 
 /** Gives each coordinated transaction its writes. `unclaimed` are those that belong to none. */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {
@@ -28,7 +28,7 @@ export function matchWrites(coordinated: readonly TransactionState[], writes: re
       startMs: transaction.transactionStartTimeMs,
       ageMs,
       timeoutMs: transaction.transactionTimeoutMs,
-      hanging: ageMs >= hangsAfterMs && own.length > 0,
+      hanging: ageMs >= HANGS_AFTER_MS && own.length > 0,
       holds: own.map(holdOf)
     }
   })

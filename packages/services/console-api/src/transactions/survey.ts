@@ -26,7 +26,7 @@ export interface Survey {
 const stateTopic = '__transaction_state'
 const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 /** A leader answers a request in one turn of its event loop. */
-const partitionsPerStep = 500
+const PARTITIONS_PER_STEP = 500
 
 /** Compares partitions and coordinators. It needs all rights: a transaction that is hidden would look like one without a coordinator. */
 export async function surveyTransactions(node: HttpNode, partitions: () => readonly TopicPartition[]): Promise<Survey> {
@@ -64,8 +64,8 @@ async function coordinatedBy(cluster: Cluster, broker: number): Promise<Transact
 
 async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
   const steps: OpenWrite[][] = []
-  for (let at = 0; at < partitions.length; at += partitionsPerStep)
-    steps.push(await openWritesOfStep(cluster, partitions.slice(at, at + partitionsPerStep)))
+  for (let at = 0; at < partitions.length; at += PARTITIONS_PER_STEP)
+    steps.push(await openWritesOfStep(cluster, partitions.slice(at, at + PARTITIONS_PER_STEP)))
   return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 

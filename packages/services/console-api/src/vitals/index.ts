@@ -3,8 +3,8 @@ import { Recent } from './recent.ts'
 import type { History, LocalNode, Vitals } from './vitals.ts'
 
 const path = '/console/api/vitals'
-const freshMs = 2000
-const timeoutMs = 5000
+const FRESH_MS = 2000
+const TIMEOUT_MS = 5000
 
 export interface HeardVitals extends Vitals {
   /** Its clock against that of this broker. */
@@ -45,7 +45,7 @@ class ClusterVitals {
   }
 
   #readingOf(id: number): Recent<HeardVitals> {
-    const reading = this.#readings.get(id) ?? new Recent(this.#node, freshMs, () => this.#ask(id))
+    const reading = this.#readings.get(id) ?? new Recent(this.#node, FRESH_MS, () => this.#ask(id))
     this.#readings.set(id, reading)
     return reading
   }
@@ -53,7 +53,7 @@ class ClusterVitals {
   async #ask(id: number): Promise<HeardVitals> {
     const { self, clock, nodeId } = this.#node
     const askedMs = clock.wallMs()
-    const { status, body } = await self.askBroker(id, { method: 'GET', url: path, timeoutMs })
+    const { status, body } = await self.askBroker(id, { method: 'GET', url: path, timeoutMs: TIMEOUT_MS })
     if (status !== 200) throw new Error(`broker ${id} answers with status ${status}`)
     const uncertainMs = (clock.wallMs() - askedMs) / 2
     const vitals = JSON.parse(body.toString()) as Vitals

@@ -6,9 +6,9 @@ export type Outcome<Value> =
   | { readonly value?: undefined; readonly failure: string }
 
 /** How long a page waits for a reading. After that it goes on without. */
-const patienceMs = 2500
+const PATIENCE_MS = 2500
 /** A reading that is slow, and no more than that, is bridged by the one before. */
-const bridgesMs = 15_000
+const BRIDGES_MS = 15_000
 
 /** A reading that all viewers share: ten open tabs cost the cluster no more than one, and a broker that hangs stops none. */
 export class Recent<Value> {
@@ -27,7 +27,7 @@ export class Recent<Value> {
 
   async get(): Promise<Outcome<Value>> {
     if (this.#within(this.#freshMs) === undefined) await (this.#waiting ??= this.#renew())
-    return this.#within(this.#freshMs + bridgesMs) ?? { failure: 'no answer yet' }
+    return this.#within(this.#freshMs + BRIDGES_MS) ?? { failure: 'no answer yet' }
   }
 
   #within(ageMs: number): Outcome<Value> | undefined {
@@ -37,7 +37,7 @@ export class Recent<Value> {
 
   #renew(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#node.scheduler.after(patienceMs, resolve)
+      const timer = this.#node.scheduler.after(PATIENCE_MS, resolve)
       const end = (outcome: Outcome<Value>): void => {
         this.#last = { atMs: this.#node.clock.monotonicMs(), outcome }
         this.#waiting = undefined

@@ -1,7 +1,7 @@
 import { type LeaderTier, type TierTrouble, tierTroubles } from '@gregor/admin/tier'
 
-const troublesMax = 10
-const placesMax = 10
+const TROUBLES_MAX = 10
+const PLACES_MAX = 10
 
 /** What goes wrong between a broker and the bucket. It stays small when thousands of partitions fail. */
 export interface TierVitals {
@@ -13,7 +13,7 @@ export interface TierVitals {
 
 export function tierVitals(reports: readonly LeaderTier[], claimProblem: string | undefined): TierVitals {
   const troubles = tierTroubles(reports)
-    .slice(0, troublesMax)
-    .map((trouble) => ({ ...trouble, places: trouble.places.slice(0, placesMax), partitions: trouble.places.length }))
+    .slice(0, TROUBLES_MAX)
+    .map((trouble) => ({ ...trouble, places: trouble.places.slice(0, PLACES_MAX), partitions: trouble.places.length }))
   return { troubles, claimProblem: claimProblem ?? null }
 }

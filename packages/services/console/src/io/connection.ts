@@ -13,10 +13,10 @@ interface Session {
 }
 
 /** Together less than the 2 s in which the page tells of a broker that hangs. */
-const pauseMs = 500
-const patienceMs = 1200
+const PAUSE_MS = 500
+const PATIENCE_MS = 1200
 /** A slow answer still ends the notice, so the request outlasts the patience. */
-const giveUpMs = 5000
+const GIVE_UP_MS = 5000
 
 /** Who is logged in, and at which broker. Undefined until the first answer. */
 export const session = signal<Session | undefined>(undefined)
@@ -46,14 +46,14 @@ async function beat(stop: AbortSignal): Promise<void> {
   const markLost = (): void => {
     if (!stop.aborted) lostSinceMs.value ??= askedMs
   }
-  const cancel = after(patienceMs, markLost)
+  const cancel = after(PATIENCE_MS, markLost)
   try {
-    const answer = await api.get<Session>('session', AbortSignal.any([stop, AbortSignal.timeout(giveUpMs)]))
+    const answer = await api.get<Session>('session', AbortSignal.any([stop, AbortSignal.timeout(GIVE_UP_MS)]))
     if (JSON.stringify(answer) !== JSON.stringify(session.peek())) session.value = answer
     lostSinceMs.value = undefined
   } catch {
     markLost()
   }
   cancel()
-  if (!stop.aborted && isVisible.peek()) after(pauseMs, () => void beat(stop))
+  if (!stop.aborted && isVisible.peek()) after(PAUSE_MS, () => void beat(stop))
 }

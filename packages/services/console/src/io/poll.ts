@@ -4,7 +4,7 @@ import { after, isVisible } from './clock.ts'
 import { isConnected } from './connection.ts'
 
 /** Frees the connection of a request that nobody answers. */
-const giveUpMs = 40_000
+const GIVE_UP_MS = 40_000
 
 export interface Poll {
   readonly again: () => void
@@ -27,7 +27,7 @@ export function poll(read: (abort: AbortSignal) => Promise<boolean>, everyMs: nu
     if (isReading || stopped.signal.aborted) return
     cancelTimer()
     isReading = true
-    hasFailed = !(await read(AbortSignal.any([stopped.signal, AbortSignal.timeout(giveUpMs)])))
+    hasFailed = !(await read(AbortSignal.any([stopped.signal, AbortSignal.timeout(GIVE_UP_MS)])))
     isReading = false
     if (isWanted) again()
     else if (everyMs > 0) cancelTimer = after(everyMs, resume)

@@ -31,14 +31,14 @@ async function toClipboard(text: string): Promise<void> {
 }
 
 /** A command may hold a whole record. All of it is copied. */
-const shownMax = 600
+const SHOWN_MAX = 600
 
 /** A command to copy. Make `line` with `commandLine`. */
 export function Command({ line }: { readonly line: string }) {
   return (
     <div class="command">
       <CopyButton text={line} />
-      <code>{visible(line.length > shownMax ? `${line.slice(0, shownMax)}…` : line, { keepLines: true })}</code>
+      <code>{visible(line.length > SHOWN_MAX ? `${line.slice(0, SHOWN_MAX)}…` : line, { keepLines: true })}</code>
     </div>
   )
 }

@@ -13,8 +13,8 @@ export interface Notice extends NoticeOptions {
   readonly text: string
 }
 
-const plainMs = 6000
-const undoMs = 600_000
+const PLAIN_MS = 6000
+const UNDO_MS = 600_000
 
 export const notices = signal<readonly Notice[]>([])
 
@@ -22,7 +22,7 @@ export const notices = signal<readonly Notice[]>([])
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]
-  after(options.undo !== undefined || options.tone === 'bad' ? undoMs : plainMs, () => dismiss(notice))
+  after(options.undo !== undefined || options.tone === 'bad' ? UNDO_MS : PLAIN_MS, () => dismiss(notice))
 }
 
 export function dismiss(notice: Notice): void {

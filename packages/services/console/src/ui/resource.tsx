@@ -30,7 +30,7 @@ interface ResourceOptions {
 }
 
 /** How late an answer may be before the one that is shown counts as old. */
-const graceMs = 7000
+const GRACE_MS = 7000
 
 /** What has just left the screen. The next tab of the same page begins with it, so that their heading does not blink. */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
@@ -45,7 +45,7 @@ export function useResource<Answer>(path: string | undefined, options: ResourceO
   const { everyMs = 3000, body } = options
   const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Answer>), [path, JSON.stringify(body)])
   const isLate = useMemo(
-    () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + graceMs),
+    () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + GRACE_MS),
     [reading, everyMs]
   )
   const polling = useRef<Poll | undefined>(undefined)

@@ -45,7 +45,7 @@ interface Identity {
   readonly isValid?: () => boolean
 }
 
-const nameLengthMax = 200
+const NAME_LENGTH_MAX = 200
 
 /** Finds out who a client is, in the ways that the Kafka listeners allow. */
 export class Admission {
@@ -133,7 +133,7 @@ export class Admission {
   ): Promise<never> {
     const { broker, node } = this.#options
     const listener = stranger.listeners.find(({ sasl }) => sasl !== undefined) ?? stranger.listeners[0]!
-    const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, nameLengthMax))
+    const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, NAME_LENGTH_MAX))
     const client = clientOf(stranger, { principal, listener })
     broker.audit.refusedLogin(`HTTP ${client.remoteAddress}`, client, `A client could not log in over HTTP: ${why}`)
     const delayMs = listener.sasl?.failureDelayMs ?? 0

@@ -4,7 +4,7 @@ import type { HttpNode } from '../http-node.ts'
 
 type Ports = Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'random'>
 
-const lifetimeMs = 8 * 3_600_000
+const LIFETIME_MS = 8 * 3_600_000
 
 /**
  * The cookie of the console: user and expiry, signed together with the version of the user's password. The cluster gets its secret
@@ -21,8 +21,8 @@ export class Cookies {
 
   /** The Set-Cookie header of a login. */
   issue(user: string, version: string, isSecure: boolean): string {
-    const claim = `${Buffer.from(user).toString('base64url')}.${Math.floor(this.#ports.clock.wallMs()) + lifetimeMs}`
-    return this.#header(`${claim}.${this.#sign(claim, version).toString('base64url')}`, lifetimeMs, isSecure)
+    const claim = `${Buffer.from(user).toString('base64url')}.${Math.floor(this.#ports.clock.wallMs()) + LIFETIME_MS}`
+    return this.#header(`${claim}.${this.#sign(claim, version).toString('base64url')}`, LIFETIME_MS, isSecure)
   }
 
   /** The Set-Cookie header that ends it. */

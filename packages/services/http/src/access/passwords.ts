@@ -14,9 +14,9 @@ export interface Attempt {
 
 type Users = Pick<NonNullable<BrokerInside['scramUsers']>, 'credential' | 'decoy'>
 
-const rememberedMax = 1000
-const waitingMax = 64
-const waitingOfAddressMax = 16
+const REMEMBERED_MAX = 1000
+const WAITING_MAX = 64
+const WAITING_OF_ADDRESS_MAX = 16
 
 export function passwordMechanisms({ sasl }: KafkaListener): PasswordMechanism[] {
   return sasl?.mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER') ?? []
@@ -64,12 +64,12 @@ export class Passwords {
   async #begin(id: string, listener: KafkaListener, attempt: Attempt): Promise<boolean> {
     const waiting = this.#waiting
     if (
-      waiting.length >= waitingMax ||
-      waiting.filter((other) => other === attempt.address).length >= waitingOfAddressMax
+      waiting.length >= WAITING_MAX ||
+      waiting.filter((other) => other === attempt.address).length >= WAITING_OF_ADDRESS_MAX
     ) {
       throw new HttpError(429, 'Too many logins are being checked. Try again.', { code: 42_901 })
     }
-    if (this.#checks.size >= rememberedMax) this.#checks.clear()
+    if (this.#checks.size >= REMEMBERED_MAX) this.#checks.clear()
     const check = this.#thread.run(() => this.#isRight(listener, attempt))
     this.#checks.set(id, check)
     waiting.push(attempt.address)

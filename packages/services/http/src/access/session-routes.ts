@@ -8,7 +8,7 @@ import type { Visit } from './admission.ts'
 /** What only these routes may know of a request. */
 export const visits = new WeakMap<HttpRequest, Visit>()
 
-const loginBytesMax = 16 * 1024
+const LOGIN_BYTES_MAX = 16 * 1024
 const session = { path: '/console/api/session', right: 'none', access: 'guests', isReadOnly: true } as const
 
 export const sessionRoutes: readonly Route[] = [
@@ -23,7 +23,7 @@ export const sessionRoutes: readonly Route[] = [
     method: 'POST',
     doc: 'Logs in with `user` and `password`, and sets the cookie of the console.',
     handle: async (request) => {
-      const { user, password } = ((await request.json(loginBytesMax)) ?? {}) as Record<string, unknown>
+      const { user, password } = ((await request.json(LOGIN_BYTES_MAX)) ?? {}) as Record<string, unknown>
       if (typeof user !== 'string' || typeof password !== 'string') {
         throw new HttpError(400, 'A login needs the texts "user" and "password".')
       }

@@ -10,7 +10,7 @@ interface CallerPorts extends SessionPorts {
   readonly broker: Pick<BrokerInside, 'authorizer' | 'audit'>
 }
 
-const timeoutMsByDefault = 10_000
+const TIMEOUT_MS_BY_DEFAULT = 10_000
 
 /** Lets handlers act as a client, under the broker's own authorizer and audit log. */
 export class Callers {
@@ -37,7 +37,7 @@ export class Callers {
         if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
       },
       changed: (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE),
-      openSession: ({ clientId = client.clientId, timeoutMs = timeoutMsByDefault } = {}) =>
+      openSession: ({ clientId = client.clientId, timeoutMs = TIMEOUT_MS_BY_DEFAULT } = {}) =>
         this.#sessions.open({ ...client, clientId }, timeoutMs),
       askBroker: (id, question) => relay.ask(id, client, question)
     }

@@ -20,9 +20,9 @@ export interface LinkHandlers {
   readonly onEnd: (why: string) => void
 }
 
-const sizeBytes = 4
+const SIZE_BYTES = 4
 
 /** The frame of an encoded request or response, in memory of its own. */
 export function frameOf(chunks: readonly Buffer[]): Buffer {
-  return Buffer.concat(chunks).subarray(sizeBytes)
+  return Buffer.concat(chunks).subarray(SIZE_BYTES)
 }

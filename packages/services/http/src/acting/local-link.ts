@@ -15,7 +15,7 @@ export interface LocalLinkPorts {
 }
 
 /** Smaller requests wait for no memory, so that the console answers while producers use all of it. */
-const smallBytesMax = 16 * 1024
+const SMALL_BYTES_MAX = 16 * 1024
 
 /** Runs the requests of a client through the dispatcher of this broker, as a connection to the Kafka port does. */
 export class LocalLink implements Link {
@@ -96,7 +96,7 @@ export class LocalLink implements Link {
   }
 
   #waitsForMemory(bytes: number): boolean {
-    if (bytes <= smallBytesMax || this.#reservedBytes > 0) return false
+    if (bytes <= SMALL_BYTES_MAX || this.#reservedBytes > 0) return false
     this.#reservedBytes = bytes
     if (this.#memory.tryRequest(bytes)) return false
     this.#memory.waitForRequest(bytes, this.#takeNext)

@@ -24,7 +24,7 @@ interface RelayOptions {
   readonly answer: (incoming: Incoming, client: Client) => Promise<WholeAnswer>
 }
 
-const timeoutMsByDefault = 30_000
+const TIMEOUT_MS_BY_DEFAULT = 30_000
 /** They concern the first broker only. */
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
@@ -56,7 +56,7 @@ export class Relay {
   /** Calls a route. Fails with 503 when the broker does not answer. */
   async ask(broker: number, client: Client, asked: Question): Promise<WholeAnswer> {
     const { node } = this.#options
-    const { method, url, origin = '', headers = {}, body = '', timeoutMs = timeoutMsByDefault } = asked
+    const { method, url, origin = '', headers = {}, body = '', timeoutMs = TIMEOUT_MS_BY_DEFAULT } = asked
     const question = { method, url, origin, headers: listOf(headers), body: bytesOf(body) }
     const end = new AbortController()
     const forget = onAbort(asked.signal, () => end.abort())

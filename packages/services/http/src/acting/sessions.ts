@@ -18,7 +18,7 @@ export interface SessionPorts {
 
 /** Stands for this broker, whether it is registered or not. */
 const here: HostPort = { host: 'this broker', port: 0 }
-const adminTimeoutMs = 3000
+const ADMIN_TIMEOUT_MS = 3000
 
 /** Commands that run for a request have nobody to talk to: they return their report. */
 const withoutTerminal = {
@@ -104,7 +104,7 @@ export class Sessions {
   #adminPaths(client: Client, signal: AbortSignal): Pick<Session, 'httpGet' | 'httpDate'> {
     const { node, relay } = this.#ports
     const get = (nodeId: number, url: string) =>
-      relay.ask(nodeId, client, { method: 'GET', url, signal, timeoutMs: adminTimeoutMs })
+      relay.ask(nodeId, client, { method: 'GET', url, signal, timeoutMs: ADMIN_TIMEOUT_MS })
     return {
       httpGet: async (_host, _port, path, nodeId) => {
         const { status, body } = await get(nodeId, path)

@@ -16,7 +16,7 @@ export interface NodeExchange {
 }
 
 /** A client that does not read is cut off after this time if others wait for the memory of its answer. */
-const stalledMs = 5000
+const STALLED_MS = 5000
 
 /** Lets the service answer a request. Never rejects. */
 export async function serveRequest(service: HttpService, { request, response, arrival }: NodeExchange): Promise<void> {
@@ -67,7 +67,7 @@ async function send({ status, headers, body }: Answer, target: Target): Promise<
     await write(bytes, target)
   }
   // A client that reads no more must not keep the connection of a request that was ended.
-  if (target.signal.aborted && response.writableLength > 0) response.setTimeout(stalledMs)
+  if (target.signal.aborted && response.writableLength > 0) response.setTimeout(STALLED_MS)
   response.end()
 }
 
@@ -78,7 +78,7 @@ async function write(bytes: Buffer, { response, node, signal }: Target): Promise
   const written = new Promise<void>((resolve) => (resume = resolve))
   if (response.write(bytes, () => resume())) return
   const pool = node.memory.answers
-  const watch = setInterval(() => pool.waiting > 0 && response.req.socket.destroy(), stalledMs)
+  const watch = setInterval(() => pool.waiting > 0 && response.req.socket.destroy(), STALLED_MS)
   const forget = onAbort(signal, resume)
   pool.take(bytes.length)
   await written

@@ -4,11 +4,11 @@ import { HttpError } from '../http-error.ts'
 import type { Headers } from '../message.ts'
 import { onAbort } from '../waiting.ts'
 
-export const bodyBytesByDefault = 1024 * 1024
-const arrivalMs = 10_000
-const jsonLevelsMax = 100
+export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
+const ARRIVAL_MS = 10_000
+const JSON_LEVELS_MAX = 100
 /** Of the memory for requests. The rest stays for Kafka requests, also for those that these bodies become. */
-const shareOfMemory = 1 / 4
+const SHARE_OF_MEMORY = 1 / 4
 
 /** Reads whole bodies of requests, within the broker's memory. */
 export class Bodies {
@@ -23,9 +23,9 @@ export class Bodies {
 
   /** The body counts as used memory until `done` aborts. */
   async read(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
-    const body = await within(this.#scheduler, arrivalMs, this.#collect(chunks, bytesMax, done))
+    const body = await within(this.#scheduler, ARRIVAL_MS, this.#collect(chunks, bytesMax, done))
     if (body !== undefined) return body
-    const message = `The body did not arrive within ${arrivalMs / 1000} s. Send it faster, or in smaller requests.`
+    const message = `The body did not arrive within ${ARRIVAL_MS / 1000} s. Send it faster, or in smaller requests.`
     throw new HttpError(408, message, { headers: { connection: 'close' } })
   }
 
@@ -41,7 +41,7 @@ export class Bodies {
       if (bytes + chunk.length > bytesMax) {
         throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send less at a time.`)
       }
-      if (this.#heldBytes - bytes > this.#pool.bytesMax * shareOfMemory) {
+      if (this.#heldBytes - bytes > this.#pool.bytesMax * SHARE_OF_MEMORY) {
         throw new HttpError(503, 'Other requests use the memory of this broker (gregor.memory.max.bytes). Try again.')
       }
       bytes += chunk.length
@@ -65,7 +65,7 @@ export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers)
 export function parseJsonBody(body: Buffer): unknown {
   if (body.length === 0) return undefined
   const text = body.toString()
-  if (isTooDeep(text)) throw new HttpError(400, `The body is nested in more than ${jsonLevelsMax} levels.`)
+  if (isTooDeep(text)) throw new HttpError(400, `The body is nested in more than ${JSON_LEVELS_MAX} levels.`)
   try {
     return JSON.parse(text)
   } catch (cause) {
@@ -76,7 +76,7 @@ export function parseJsonBody(body: Buffer): unknown {
 function isTooDeep(text: string): boolean {
   let level = 0
   let isInString = false
-  for (let at = 0; at < text.length && level <= jsonLevelsMax; at++) {
+  for (let at = 0; at < text.length && level <= JSON_LEVELS_MAX; at++) {
     const character = text[at]
     if (character === '\\') at++
     else if (character === '"') isInString = !isInString
@@ -84,5 +84,5 @@ function isTooDeep(text: string): boolean {
     else if (character === '[' || character === '{') level++
     else if (character === ']' || character === '}') level--
   }
-  return level > jsonLevelsMax
+  return level > JSON_LEVELS_MAX
 }

@@ -5,7 +5,7 @@ import type { HttpNode } from '../http-node.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import { onAbort } from '../waiting.ts'
-import { type Bodies, bodyBytesByDefault, parseJsonBody } from './bodies.ts'
+import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'
 import type { Match } from './router.ts'
 
 /** A request as it has arrived, from a client or from another broker. */
@@ -34,7 +34,7 @@ export function requestOf(
   setMaxListeners(0, signal)
   let session: OpenSession | undefined
   let read: Promise<Buffer> | undefined
-  const body = (bytesMax = bodyBytesByDefault): Promise<Buffer> => (read ??= bodies.read(chunks(), bytesMax, signal))
+  const body = (bytesMax = BODY_BYTES_BY_DEFAULT): Promise<Buffer> => (read ??= bodies.read(chunks(), bytesMax, signal))
   return {
     method,
     url,

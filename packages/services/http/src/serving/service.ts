@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
-import { brokerPrincipal, scramResourceType } from '@gregor/metadata'
+import { brokerPrincipal, SCRAM_RESOURCE_TYPE } from '@gregor/metadata'
 import { Admission } from '../access/admission.ts'
 import { checkBrowserRules, isOfConsole } from '../access/browser-rules.ts'
 import type { Arrival, KafkaListener } from '../access/listeners.ts'
@@ -35,9 +35,9 @@ export interface HttpServiceOptions {
 }
 
 /** How long requests, and then parts, may take to end when the node stops. */
-const graceMs = 1000
+const GRACE_MS = 1000
 /** How soon a request ends after its login has expired. */
-const loginCheckMs = 1000
+const LOGIN_CHECK_MS = 1000
 
 /** Serves the routes of one node: finds the route, admits the client, calls the handler. */
 export class HttpService {
@@ -81,7 +81,7 @@ export class HttpService {
     this.#bodies = new Bodies(this.node)
     this.#log = new LogLimiter(node.logger, node.clock)
     node.metadata.onDelta(({ configs }) => {
-      if (configs.some(({ type }) => type === scramResourceType)) for (const check of this.#loginChecks) check()
+      if (configs.some(({ type }) => type === SCRAM_RESOURCE_TYPE)) for (const check of this.#loginChecks) check()
     })
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
   }
@@ -105,9 +105,9 @@ export class HttpService {
   async close(): Promise<void> {
     const { scheduler } = this.node
     this.#stop.abort()
-    await within(scheduler, graceMs, Promise.allSettled(this.#inFlight.values()))
+    await within(scheduler, GRACE_MS, Promise.allSettled(this.#inFlight.values()))
     for (const { end } of this.#inFlight.keys()) end.abort()
-    await within(scheduler, graceMs, this.#parts.close(this.node))
+    await within(scheduler, GRACE_MS, this.#parts.close(this.node))
     this.#relay.close()
   }
 
@@ -194,10 +194,10 @@ export class HttpService {
     const { scheduler } = this.node
     const check = (): void => {
       timer.cancel()
-      if (isValid()) timer = scheduler.after(loginCheckMs, check)
+      if (isValid()) timer = scheduler.after(LOGIN_CHECK_MS, check)
       else end.abort()
     }
-    let timer = scheduler.after(loginCheckMs, check)
+    let timer = scheduler.after(LOGIN_CHECK_MS, check)
     // A change in the console may be the one that ends the login, and its response should still arrive.
     if (route.method === 'GET' || !isOfConsole(route)) this.#loginChecks.add(check)
     onAbort(end.signal, () => {

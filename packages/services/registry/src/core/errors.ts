@@ -1,5 +1,5 @@
 import { HttpError } from '@gregor/http'
-import { subjectLengthMax } from './subject.ts'
+import { SUBJECT_LENGTH_MAX } from './subject.ts'
 
 /** The first three digits of a code are its HTTP status. */
 export const registryError = (code: number, message: string): HttpError =>
@@ -58,7 +58,7 @@ export const errors = {
   invalidSubject: (subject: string) =>
     registryError(
       42208,
-      `The specified subject '${subject}' is not valid. Use 1 to ${subjectLengthMax} printable characters, and write a context as in ':.my-context:name'.`
+      `The specified subject '${subject}' is not valid. Use 1 to ${SUBJECT_LENGTH_MAX} printable characters, and write a context as in ':.my-context:name'.`
     ),
   tooLarge: (problem: string) => registryError(42209, problem),
   invalidRules: (problem: string) => registryError(42210, `Invalid rule set: ${problem}`),

@@ -3,7 +3,7 @@ import { errors } from './errors.ts'
 /** A JSON object from a request or from a record. Null counts as absent in both. */
 export type Fields = Readonly<Record<string, unknown>>
 
-export const int32Max = 2 ** 31 - 1
+export const INT32_MAX = 2 ** 31 - 1
 
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

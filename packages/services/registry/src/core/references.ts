@@ -8,8 +8,8 @@ import { contextOf, qualified } from './subject.ts'
 export type Placed = Content & { readonly subject: string }
 
 /** Limits of all that one schema refers to, directly or not. */
-const referencesMax = 1000
-const referencedMiBMax = 8
+const REFERENCES_MAX = 1000
+const REFERENCED_MIB_MAX = 8
 
 export function targetOf(state: RegistryState, from: string, { name, subject: named, version }: Reference): Version {
   const subject = qualified(named, contextOf(from))
@@ -36,9 +36,9 @@ export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
       seen.add(reference.name)
       const target = targetOf(state, from.subject, reference)
       length += target.schema.length
-      if (seen.size > referencesMax || length > referencedMiBMax * 2 ** 20) {
+      if (seen.size > REFERENCES_MAX || length > REFERENCED_MIB_MAX * 2 ** 20) {
         throw errors.tooLarge(
-          `A schema can refer to at most ${referencesMax} others, with ${referencedMiBMax} MiB in all.`
+          `A schema can refer to at most ${REFERENCES_MAX} others, with ${REFERENCED_MIB_MAX} MiB in all.`
         )
       }
       visit(target)

@@ -10,7 +10,7 @@ import {
 } from './contract.ts'
 import type { Decision } from './decision.ts'
 import { errors } from './errors.ts'
-import { int32Max } from './fields.ts'
+import { INT32_MAX } from './fields.ts'
 import { configInForce, modeInForce, requireWritable } from './queries.ts'
 import { type Entry, versionEntry } from './records.ts'
 import { type Placed, referencesText, targetOf } from './references.ts'
@@ -139,7 +139,7 @@ function requireLiveReferences(state: RegistryState, { subject, references }: Pl
 function freeId(state: RegistryState, { subject, id: wanted }: Proposal): number {
   const context = contextOf(subject)
   const id = wanted ?? (state.highestIds.get(context) ?? 0) + 1
-  if (id > int32Max) throw errors.notPermitted(`Context '${context}' has used its last id. Use another context.`)
+  if (id > INT32_MAX) throw errors.notPermitted(`Context '${context}' has used its last id. Use another context.`)
   if (state.withId(context, id).length === 0) return id
   throw errors.notPermitted(`Id ${id} belongs to another schema. Import into another context to keep both.`)
 }
@@ -147,7 +147,7 @@ function freeId(state: RegistryState, { subject, id: wanted }: Proposal): number
 function freeVersion(state: RegistryState, { subject, id, version: wanted = -1 }: Proposal): number {
   const next = nextVersion(state, subject)
   const version = wanted === -1 ? next : wanted
-  if (version > int32Max) throw errors.invalidVersion(String(version))
+  if (version > INT32_MAX) throw errors.invalidVersion(String(version))
   if (id === undefined && version !== next) {
     throw errors.invalidSchema(`the next version of subject '${subject}' is ${next}, not ${version}.`)
   }

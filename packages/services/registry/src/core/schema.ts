@@ -38,7 +38,7 @@ export interface Draft extends Content {
 
 export type VersionName = number | 'latest'
 
-const schemaBytesMax = 1024 * 1024
+const SCHEMA_BYTES_MAX = 1024 * 1024
 
 export function readContent(fields: Fields): Content {
   const named = textIn(fields, 'schemaType') || 'AVRO'
@@ -66,7 +66,7 @@ export function readDraft(fields: Fields): Draft {
     )
   }
   const content = readContent(fields)
-  if (Buffer.byteLength(content.schema) > schemaBytesMax) {
+  if (Buffer.byteLength(content.schema) > SCHEMA_BYTES_MAX) {
     throw errors.tooLarge('The schema is larger than 1 MiB. Split it into schemas that refer to each other.')
   }
   requireSmall({ ...content, schema: undefined })

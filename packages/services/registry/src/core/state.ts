@@ -16,7 +16,7 @@ interface ContextId {
 }
 
 /** About what the objects and indexes of one record take, besides its text. */
-const overheadBytes = 1500
+const OVERHEAD_BYTES = 1500
 
 /** The content of the registry, as the records of `_schemas` make it. */
 export class RegistryState {
@@ -151,7 +151,7 @@ export class RegistryState {
   }
 
   #noteSize(key: string, { value }: StoreRecord): void {
-    const size = value === null ? undefined : key.length + value.length + overheadBytes
+    const size = value === null ? undefined : key.length + value.length + OVERHEAD_BYTES
     this.#bytes += (size ?? 0) - (this.#sizes.get(key) ?? 0)
     put(this.#sizes, key, size)
   }

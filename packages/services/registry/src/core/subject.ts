@@ -49,11 +49,11 @@ export const scopesAround = (scope: string): readonly string[] => [
   scopeOfContext('.__GLOBAL')
 ]
 
-export const subjectLengthMax = 4096
+export const SUBJECT_LENGTH_MAX = 4096
 
 export function isValidScope(scope: string): boolean {
   const { context, name } = splitSubject(scope)
-  if (scope.length > subjectLengthMax || !/^\.[\w.-]*$/.test(context)) return false
+  if (scope.length > SUBJECT_LENGTH_MAX || !/^\.[\w.-]*$/.test(context)) return false
   return !/\p{Cc}|^:\.|^:\*:|^(?:__GLOBAL|__EMPTY)$/u.test(name)
 }
 

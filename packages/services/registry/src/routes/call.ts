@@ -2,7 +2,7 @@ import type { Caller, HttpRequest } from '@gregor/http'
 import { mayRead, requireRight } from '../access.ts'
 import type { AnswerOf, ChangeName, InputOf } from '../changes.ts'
 import { errors } from '../core/errors.ts'
-import { type Fields, int32Max } from '../core/fields.ts'
+import { type Fields, INT32_MAX } from '../core/fields.ts'
 import { unaliased } from '../core/queries.ts'
 import { isLive, type Version, type VersionName } from '../core/schema.ts'
 import type { RegistryState } from '../core/state.ts'
@@ -33,7 +33,7 @@ export class Call {
   get version(): VersionName {
     const text = this.request.param('version').trim()
     if (text.toLowerCase() === 'latest' || text === '-1') return 'latest'
-    if (!/^\d+$/.test(text) || Number(text) < 1 || Number(text) > int32Max) throw errors.invalidVersion(text)
+    if (!/^\d+$/.test(text) || Number(text) < 1 || Number(text) > INT32_MAX) throw errors.invalidVersion(text)
     return Number(text)
   }
 

@@ -8,8 +8,8 @@ const answerTypes = [preferredType, 'application/vnd.schemaregistry+json', 'appl
 const bodyTypes = new Set([...answerTypes, 'application/octet-stream', ''])
 
 /** Room for the largest schema with its quotes escaped. */
-export const bodyBytesMax = 3 * 1024 * 1024
-const depthMax = 100
+export const BODY_BYTES_MAX = 3 * 1024 * 1024
+const DEPTH_MAX = 100
 
 /** The type that the client likes best. Undefined if it accepts none of ours. */
 export function answerType(accept = ''): string | undefined {
@@ -39,7 +39,7 @@ export async function readBody(request: HttpRequest): Promise<Fields> {
     throw new HttpError(415, `HTTP 415 Unsupported Media Type${advice}`)
   }
   const charset = /;\s*charset="?([\w-]+)/i.exec(request.headers['content-type'] ?? '')?.[1] ?? 'utf-8'
-  const parsing = /^utf-?8$/i.test(charset) ? request.json(bodyBytesMax) : parseIn(charset, request)
+  const parsing = /^utf-?8$/i.test(charset) ? request.json(BODY_BYTES_MAX) : parseIn(charset, request)
   const body = await parsing.catch((error: unknown) => {
     throw error instanceof HttpError && error.status === 413
       ? errors.tooLarge('The request is too large. A schema can have up to 1 MiB.')
@@ -50,8 +50,8 @@ export async function readBody(request: HttpRequest): Promise<Fields> {
 }
 
 async function parseIn(charset: string, request: HttpRequest): Promise<unknown> {
-  const text = decode(await request.body(bodyBytesMax), charset)
-  const parsed = parseJson(text, depthMax)
+  const text = decode(await request.body(BODY_BYTES_MAX), charset)
+  const parsed = parseJson(text, DEPTH_MAX)
   if (!parsed.ok) throw new HttpError(400, `The body is not JSON: ${parsed.error}`)
   return JSON.parse(text)
 }

@@ -70,7 +70,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
 ]
 
 /** The list of all schemas can be as large as the registry, so it is sent in parts of about this length. */
-const partLength = 64 * 1024
+const PART_LENGTH = 64 * 1024
 
 function idIn({ request }: Call): SchemaTag {
   const text = request.param('id')
@@ -121,7 +121,7 @@ async function listSchemas(call: Call): Promise<Stream> {
     let part = '['
     for (const [index, version] of versions.entries()) {
       part += (index === 0 ? '' : ',') + JSON.stringify(versionFields(call, version))
-      if (part.length < partLength) continue
+      if (part.length < PART_LENGTH) continue
       await write(part)
       await nextTurn(call.request.node)
       if (call.request.signal.aborted) return

@@ -5,7 +5,7 @@ import { registryOf } from '../registry-of.ts'
 import { changesPath, MISDIRECTED } from '../store/forwarding.ts'
 import { Unavailable } from '../store/schemas-log.ts'
 import { type Endpoint, needs } from './endpoint.ts'
-import { bodyBytesMax } from './media-types.ts'
+import { BODY_BYTES_MAX } from './media-types.ts'
 
 /** What concerns the registry as a whole. */
 export const serviceEndpoints: readonly Endpoint[] = [
@@ -67,7 +67,7 @@ export const changesRoute: Route = {
   right: 'that of the change',
   access: 'brokers',
   handle: async (request) => {
-    const change = (await request.json(2 * bodyBytesMax)) as Change
+    const change = (await request.json(2 * BODY_BYTES_MAX)) as Change
     try {
       return json(await registryOf(request.node).store.lead(request.caller, change))
     } catch (error) {

@@ -25,10 +25,10 @@ const LIST_OFFSETS_VERSION = 7
 /** The first version of Produce and of Fetch that names topics by their ids. */
 const TOPIC_IDS_VERSION = 13
 const asConsumer = { replicaId: -1, isolationLevel: 1 }
-const answerMs = 3000
-const appendMs = 10_000
-const fetchBytes = 256 * 1024
-const decompressedBytesMax = 64 * 1024 * 1024
+const ANSWER_MS = 3000
+const APPEND_MS = 10_000
+const FETCH_BYTES = 256 * 1024
+const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
 /** `_schemas`, through the requests that brokers send each other. They need none of the memory that waiting producers hold. */
 export class BrokerLog implements SchemasLog {
@@ -60,19 +60,19 @@ export class BrokerLog implements SchemasLog {
 
   async read(term: Term, offset: number, maxWaitMs: number): ReturnType<SchemasLog['read']> {
     const partitions = [
-      { partition: 0, currentLeaderEpoch: term.epoch, fetchOffset: offset, partitionMaxBytes: fetchBytes }
+      { partition: 0, currentLeaderEpoch: term.epoch, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES }
     ]
     const request = {
       ...asConsumer,
       maxWaitMs,
       minBytes: 1,
-      maxBytes: fetchBytes,
+      maxBytes: FETCH_BYTES,
       topics: [{ topicId: term.topicId, partitions }]
     }
     const { responses } = await this.#ask(term, FetchApi, {
       version: TOPIC_IDS_VERSION,
       request,
-      deadlineMs: maxWaitMs + answerMs
+      deadlineMs: maxWaitMs + ANSWER_MS
     })
     const answer = responses[0]?.partitions[0]
     if (answer?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -95,13 +95,13 @@ export class BrokerLog implements SchemasLog {
       }))
     })
     const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
-    const request = { transactionalId: null, acks: -1, timeoutMs: appendMs, topicData }
+    const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
     // A request to this broker itself reaches the partition in the same turn, so the term cannot end in between.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
     const { responses } = await this.#ask(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,
       request,
-      deadlineMs: appendMs
+      deadlineMs: APPEND_MS
     })
     const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
     if (errorCode !== ErrorCode.NONE) throw appendError(errorCode, answerText(errorCode, errorMessage))
@@ -116,11 +116,11 @@ export class BrokerLog implements SchemasLog {
 
   async #offsetAt(term: Term, timestamp: number): Promise<number> {
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch: term.epoch, timestamp }]
-    const request = { ...asConsumer, timeoutMs: answerMs, topics: [{ name: schemasTopic, partitions }] }
+    const request = { ...asConsumer, timeoutMs: ANSWER_MS, topics: [{ name: schemasTopic, partitions }] }
     const { topics } = await this.#ask(term, ListOffsetsApi, {
       version: LIST_OFFSETS_VERSION,
       request,
-      deadlineMs: answerMs
+      deadlineMs: ANSWER_MS
     })
     return served(topics[0]?.partitions[0]).offset
   }
@@ -146,7 +146,7 @@ export class BrokerLog implements SchemasLog {
       try {
         for (const { key, value, offset, timestamp } of recordsOf(bytes, {
           at: batch.position,
-          decompressedBytesMax
+          decompressedBytesMax: DECOMPRESSED_BYTES_MAX
         })) {
           if (offset >= from) yield { key: key?.toString() ?? '', value: value?.toString() ?? null, offset, timestamp }
         }

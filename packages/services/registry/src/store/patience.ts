@@ -10,12 +10,12 @@ export interface Time {
 }
 
 /** Long enough for an election. */
-const patienceMs = 15_000
-const againMs = 100
+const PATIENCE_MS = 15_000
+const AGAIN_MS = 100
 
 /** Repeats `attempt` while the leader is unavailable, so that clients need not notice a failover. */
 export async function patiently<Value>(time: Time, attempt: () => Promise<Value>): Promise<Value> {
-  const deadlineMs = time.clock.monotonicMs() + patienceMs
+  const deadlineMs = time.clock.monotonicMs() + PATIENCE_MS
   for (;;) {
     try {
       return await attempt()
@@ -28,6 +28,6 @@ export async function patiently<Value>(time: Time, attempt: () => Promise<Value>
         )
       }
     }
-    await pause(time.scheduler, againMs)
+    await pause(time.scheduler, AGAIN_MS)
   }
 }

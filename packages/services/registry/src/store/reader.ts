@@ -19,12 +19,12 @@ interface Copy {
 
 const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistryState(), next: 0, skipped: 0 })
 
-const tailWaitMs = 2000
-const tailAgainMs = 250
+const TAIL_WAIT_MS = 2000
+const TAIL_AGAIN_MS = 250
 /** A copy that was out of touch for longer is read anew, because compaction may have removed tombstones that it has not seen. */
-const outOfTouchMs = 600_000
-const recordsPerTurn = 100
-const warningsMax = 20
+const OUT_OF_TOUCH_MS = 600_000
+const RECORDS_PER_TURN = 100
+const WARNINGS_MAX = 20
 
 /** This broker's copy of the registry. Nothing is read before its first use. */
 export class StoreReader {
@@ -65,10 +65,10 @@ export class StoreReader {
       try {
         const term = await this.catchUp()
         if (term === undefined) break
-        await log.read(term, this.position, tailWaitMs)
+        await log.read(term, this.position, TAIL_WAIT_MS)
       } catch (error) {
         logger.debug({}, `${schemasTopic} cannot be read: ${asError(error).message}`)
-        await pause(scheduler, tailAgainMs, stopping)
+        await pause(scheduler, TAIL_AGAIN_MS, stopping)
       }
     }
     this.#isTailing = false
@@ -92,7 +92,7 @@ export class StoreReader {
 
   #mayContinue({ topicId }: Term, end: number): boolean {
     if (topicId !== this.#copy.topicId || end < this.position) return false
-    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < outOfTouchMs
+    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < OUT_OF_TOUCH_MS
   }
 
   async #readMore(term: Term, copy: Copy): Promise<void> {
@@ -102,11 +102,11 @@ export class StoreReader {
     let count = 0
     for (const record of records) {
       const problem = copy.state.apply(record)
-      if (problem !== undefined && copy.skipped++ < warningsMax) {
+      if (problem !== undefined && copy.skipped++ < WARNINGS_MAX) {
         logger.warn({ offset: record.offset }, `the schema registry skips a record of ${schemasTopic}. ${problem}`)
       }
       // Requests read the current copy meanwhile, and must not see half of a change.
-      if (copy !== this.#copy && count++ % recordsPerTurn === 0) await nextTurn(this.#ports)
+      if (copy !== this.#copy && count++ % RECORDS_PER_TURN === 0) await nextTurn(this.#ports)
     }
     copy.next = next
     await nextTurn(this.#ports)

@@ -8,7 +8,7 @@ import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { errors } from '../core/errors.ts'
 import { schemasTopic, Unavailable } from './schemas-log.ts'
 
-const timeoutMs = 5000
+const TIMEOUT_MS = 5000
 const SET = 0
 /** Confluent's registry and Karapace elect their leaders in groups of this type. */
 const registryProtocol = 'sr'
@@ -48,7 +48,7 @@ function askToCreate(node: HttpNode, options: { readonly replicationFactor: numb
   const topics = [{ name: schemasTopic, numPartitions: 1, replicationFactor, assignments: [], configs }]
   return asBroker(node, async (cluster) => {
     const connection = await cluster.any()
-    return (await connection.request(CreateTopicsApi, { topics, timeoutMs, validateOnly })).topics[0]!
+    return (await connection.request(CreateTopicsApi, { topics, timeoutMs: TIMEOUT_MS, validateOnly })).topics[0]!
   })
 }
 
@@ -111,7 +111,7 @@ function configure(node: HttpNode, values: readonly (readonly [string, string])[
 }
 
 async function asBroker<Value>(node: HttpNode, use: (cluster: Cluster) => Promise<Value>): Promise<Value> {
-  const session = node.self.openSession({ clientId: 'schema-registry', timeoutMs: 2 * timeoutMs })
+  const session = node.self.openSession({ clientId: 'schema-registry', timeoutMs: 2 * TIMEOUT_MS })
   try {
     return await use(session.cluster)
   } catch (cause) {

@@ -14,9 +14,9 @@ interface Ports extends Time {
 }
 
 /** A change that has waited longer is refused, since its client has probably given up. */
-const queuedMsMax = 15_000
+const QUEUED_MS_MAX = 15_000
 /** A change is decided anew when the topic has grown meanwhile. */
-const decisionsMax = 5
+const DECISIONS_MAX = 5
 
 const busy = (): Error =>
   errors.timeout('The schema registry is busy with other changes, and has not made this one. Try again.')
@@ -44,10 +44,10 @@ export class StoreWriter {
     decide: (state: RegistryState) => Decision<Answer> | Promise<Decision<Answer>>
   ): Promise<Decision<Answer>> {
     const { clock, log } = this.#ports
-    const deadlineMs = clock.monotonicMs() + queuedMsMax
+    const deadlineMs = clock.monotonicMs() + QUEUED_MS_MAX
     return this.#oneAtATime.run(async () => {
       if (clock.monotonicMs() > deadlineMs) throw busy()
-      for (let left = decisionsMax; left > 0; left--) {
+      for (let left = DECISIONS_MAX; left > 0; left--) {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)

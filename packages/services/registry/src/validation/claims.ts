@@ -31,14 +31,14 @@ export class Claim {
 }
 
 /** A record is read in one turn of the event loop, and millions of empty headers compress to almost nothing. */
-const headersMax = 100_000
+const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 
 /** The records of an uncompressed batch. Throws a ProtocolError at one that is malformed. */
 export function* recordsIn(batch: Buffer): Generator<SkimmedRecord> {
   const reader = new Reader(batch)
   reader.position = BATCH_HEADER_BYTES
-  for (let left = recordCountOf(batch); left > 0; left--) yield skimRecord(reader, headersMax)
+  for (let left = recordCountOf(batch); left > 0; left--) yield skimRecord(reader, HEADERS_MAX)
   if (reader.remaining > 0) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'bytes follow the last record')
 }
 

@@ -20,16 +20,16 @@ interface Ports {
   readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
 }
 
-const bytesPerTurn = 64 * 1024
+const BYTES_PER_TURN = 64 * 1024
 /** The search ends when it has found this many records at fault. */
-const namedMax = 1000
+const NAMED_MAX = 1000
 /** Batches that are unpacked at a time. Each can be far larger than its request. */
-const unpackedMax = 2
+const UNPACKED_MAX = 2
 
 /** Checks that the records of a batch name schemas that are registered for their topic. It never looks at the payload. */
 export class RecordChecker {
   readonly #ports: Ports
-  readonly #unpacked = new Gate(unpackedMax)
+  readonly #unpacked = new Gate(UNPACKED_MAX)
 
   constructor(ports: Ports) {
     this.#ports = ports
@@ -74,7 +74,7 @@ export class RecordChecker {
     let turnStart = 0
     for (const record of recordsIn(batch)) {
       const batchIndex = count++
-      if (record.start - turnStart > bytesPerTurn) {
+      if (record.start - turnStart > BYTES_PER_TURN) {
         turnStart = record.start
         await nextTurn(this.#ports)
       }
@@ -86,7 +86,7 @@ export class RecordChecker {
       const problem = judges.get(name)!(claim)
       if (problem !== undefined)
         found.push({ batchIndex, message: `${rule.field} of record ${batchIndex}: ${problem}` })
-      if (found.length === namedMax) break
+      if (found.length === NAMED_MAX) break
     }
     return found
   }

@@ -2,7 +2,7 @@ import { refusal, RestCode } from '../errors.ts'
 
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space] = Buffer.from('"\\{}[] ')
 
-const documentsPerTurn = 500
+const DOCUMENTS_PER_TURN = 500
 
 /** The JSON documents of a stream, grouped by how they arrive. Those before a fault are delivered before it is thrown. */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
@@ -11,7 +11,7 @@ export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: numb
     const documents: Buffer[] = []
     try {
       for (const document of splitter.push(chunk))
-        if (documents.push(document) === documentsPerTurn) yield documents.splice(0)
+        if (documents.push(document) === DOCUMENTS_PER_TURN) yield documents.splice(0)
     } finally {
       if (documents.length > 0) yield documents
     }

@@ -14,14 +14,14 @@ import {
 } from '@gregor/schemas'
 import { refusal, RestCode } from '../errors.ts'
 
-const depthMax = 100
-const itemsMax = 10_000
-const int32Max = 2 ** 31 - 1
+const DEPTH_MAX = 100
+const ITEMS_MAX = 10_000
+const INT32_MAX = 2 ** 31 - 1
 
 /** JSON whose numbers keep their digits. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
   if (!isUtf8(bytes)) throw refusal(RestCode.malformed, `${what} is not JSON: it is not UTF-8.`)
-  const result = parseJson(bytes.toString(), depthMax)
+  const result = parseJson(bytes.toString(), DEPTH_MAX)
   if (!result.ok) throw refusal(RestCode.malformed, `${what} is not JSON: ${result.error}.`)
   return result.value
 }
@@ -83,7 +83,7 @@ export class Fields {
     return bytes.toString()
   }
 
-  integer(name: string, { min = 0, max = int32Max } = {}): number | undefined {
+  integer(name: string, { min = 0, max = INT32_MAX } = {}): number | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
     if (/^-?\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text)
@@ -147,10 +147,10 @@ export class Fields {
     const items = this.json(name)
     if (items === undefined) return undefined
     if (!isJsonArray(items)) throw this.wrong(name, 'a list')
-    if (items.length > itemsMax)
+    if (items.length > ITEMS_MAX)
       throw refusal(
         RestCode.tooLarge,
-        `"${this.#prefix}${name}" has more than ${itemsMax} items. Send several requests.`
+        `"${this.#prefix}${name}" has more than ${ITEMS_MAX} items. Send several requests.`
       )
     return items.map((value, index) => {
       const at = `${this.#prefix}${name}[${index}]`

@@ -2,14 +2,14 @@ import { groupBy } from '@gregor/base'
 import { CommandError, type Outcome, type Verdict } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json, rights } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
-import { patienceMs } from '../waiting.ts'
+import { PATIENCE_MS } from '../waiting.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 import { requireRights } from './take.ts'
 
 /** Whole lines have the values of their records. */
-const bodyBytesMax = 16 << 20
+const BODY_BYTES_MAX = 16 << 20
 
 /** What came of some receipts. */
 interface Result {
@@ -31,7 +31,7 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
       RestCode.conflict,
       `Group ${group} allows no renewals. Set its share.renew.acknowledge.enable to true.`
     )
-  const receipts = await receiptsIn(await request.body(bodyBytesMax))
+  const receipts = await receiptsIn(await request.body(BODY_BYTES_MAX))
   const results = [...groupBy(receipts, ({ broker }) => broker)].flatMap(([broker, own]) =>
     broker === request.node.nodeId || request.isForwarded
       ? own.map((receipt) => here(request, receipt, verdict).catch(failure([receipt])))
@@ -78,7 +78,7 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
   const isAlive = [...node.metadata.image.brokers.values()].some(({ id, fenced }) => id === broker && !fenced)
   if (!isAlive) throw lost(`its lock has ended with broker ${broker}`)
   const body = receipts.map(receiptText).join('\n')
-  const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: patienceMs })
+  const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: PATIENCE_MS })
   const told = JSON.parse(answer.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
   const error =
     answer.status === 200 ? undefined : new HttpError(answer.status, told.message, { code: told.error_code })

@@ -4,16 +4,16 @@ import type { HttpNode } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { type Taker, Takers, type Wish } from './takers.ts'
 
-export const recordsPerTakeMax = 500
+export const RECORDS_PER_TAKE_MAX = 500
 /** From each leader. A larger batch still comes whole. */
-const fetchBytesMax = 1 << 20
+const FETCH_BYTES_MAX = 1 << 20
 /** A round asks for what the takers of its beginning want. It is short, because they may go away. */
-const roundMsMax = 250
+const ROUND_MS_MAX = 250
 /** Without takers and locks a member leaves after this time, so that its group can be moved or deleted. */
-const idleMsMax = 5000
+const IDLE_MS_MAX = 5000
 /** How long a partition may be out of reach before an empty take says so. A new group needs a moment for its state. */
-const obstacleMsMax = 5000
-const lookEveryMs = 1000
+const OBSTACLE_MS_MAX = 5000
+const LOOK_EVERY_MS = 1000
 
 export type Consumer = Pick<
   ShareConsumer,
@@ -55,7 +55,7 @@ export class QueueMember {
     this.#options = options
     this.#take = takeByPriority(options.consumer, options.topics, options.priority)
     this.#busyAtMs = this.#nowMs
-    this.#timer = options.node.scheduler.after(lookEveryMs, this.#look)
+    this.#timer = options.node.scheduler.after(LOOK_EVERY_MS, this.#look)
   }
 
   /** It serves no more takes, but its receipts still count. */
@@ -108,9 +108,9 @@ export class QueueMember {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
     const deliveries = await this.#take({
-      recordsMax: Math.min(wanted, recordsPerTakeMax),
-      bytesMax: fetchBytesMax,
-      waitMs: Math.min(Math.max(leftMs, 0), roundMsMax)
+      recordsMax: Math.min(wanted, RECORDS_PER_TAKE_MAX),
+      bytesMax: FETCH_BYTES_MAX,
+      waitMs: Math.min(Math.max(leftMs, 0), ROUND_MS_MAX)
     })
     this.locksHeld = this.#options.consumer.locksHeld
     this.#noteObstacle()
@@ -128,7 +128,7 @@ export class QueueMember {
   #answerEmpty(taker: Taker): void {
     if (this.#obstacle === undefined) return taker.resolve([])
     const { why, sinceMs } = this.#obstacle
-    if (this.#nowMs - sinceMs < obstacleMsMax) return
+    if (this.#nowMs - sinceMs < OBSTACLE_MS_MAX) return
     taker.reject(refusal(RestCode.unavailable, `Not all partitions can be asked for records (${why}). Try again.`))
   }
 
@@ -141,9 +141,9 @@ export class QueueMember {
   readonly #look = (): void => {
     const { node, consumer, onIdle } = this.#options
     this.locksHeld = consumer.locksHeld
-    const isIdle = this.#hasFailed || this.#nowMs - this.#busyAtMs >= idleMsMax
+    const isIdle = this.#hasFailed || this.#nowMs - this.#busyAtMs >= IDLE_MS_MAX
     if (isIdle && !this.#isServing && this.locksHeld === 0) return onIdle()
     if (this.#hasJoined && this.#obstacle === undefined) this.#subscribe(false)
-    this.#timer = node.scheduler.after(lookEveryMs, this.#look)
+    this.#timer = node.scheduler.after(LOOK_EVERY_MS, this.#look)
   }
 }

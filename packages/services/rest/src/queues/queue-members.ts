@@ -3,17 +3,17 @@ import { ShareConsumer } from '@gregor/client'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
-import { decompressedBytesMax, headersMax } from '../reading/cursor.ts'
+import { DECOMPRESSED_BYTES_MAX, HEADERS_MAX } from '../reading/cursor.ts'
 import { retrying } from '../waiting.ts'
 import { QueueMember } from './queue-member.ts'
-import { memberKeyBytes } from './receipts.ts'
+import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 
 /** How long an acknowledgement in a group with order by key waits for a partition's new leader. */
-const newLeaderWaitMs = 3000
+const NEW_LEADER_WAIT_MS = 3000
 
-const membersMax = 200
-const locksMax = 50_000
+const MEMBERS_MAX = 200
+const LOCKS_MAX = 50_000
 
 /** The workers of one user that take from the same topics in the same group share a member. */
 interface Queue {
@@ -48,8 +48,8 @@ class QueueMembers {
   /** The member that takes for a caller. */
   of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
     const all = [...this.#byKey.values()]
-    if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= locksMax)
-      throw refusal(RestCode.tooMany, `Workers hold ${locksMax} records from this broker. Accept or release some.`)
+    if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= LOCKS_MAX)
+      throw refusal(RestCode.tooMany, `Workers hold ${LOCKS_MAX} records from this broker. Accept or release some.`)
     const ofGroup = all.filter((known) => known.group === group)
     const own = ofGroup.find(
       (known) =>
@@ -59,7 +59,7 @@ class QueueMembers {
     const { values } = this.#node.config
     this.#requireRoom(ofGroup.length, this.#partOf(values['group.share.max.size']), `group ${group}`)
     const sessions = this.#partOf(values['group.share.max.share.sessions'])
-    this.#requireRoom(all.length, Math.min(sessions, membersMax), 'share groups')
+    this.#requireRoom(all.length, Math.min(sessions, MEMBERS_MAX), 'share groups')
     return this.#open(caller, { principal: caller.principal, group, topics })
   }
 
@@ -83,15 +83,15 @@ class QueueMembers {
   #open(caller: Caller, queue: Queue): Membership {
     const node = this.#node
     const { group, topics } = queue
-    const key = Buffer.from(node.random.bytes(memberKeyBytes)).toString('hex')
+    const key = Buffer.from(node.random.bytes(MEMBER_KEY_BYTES)).toString('hex')
     const remark = (why: string): void => node.logger.warn({ group, why }, 'HTTP workers do not get their records')
     const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
     const consumer = new ShareConsumer(session, {
       group,
       topics,
       everyPartition: true,
-      newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? newLeaderWaitMs : 0),
-      unpack: { bytesMax: decompressedBytesMax, headersMax }
+      newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? NEW_LEADER_WAIT_MS : 0),
+      unpack: { bytesMax: DECOMPRESSED_BYTES_MAX, headersMax: HEADERS_MAX }
     })
     const close = (): Promise<void> => {
       this.#byKey.delete(key)

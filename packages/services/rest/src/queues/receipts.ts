@@ -6,13 +6,13 @@ import { documentsOf } from '../input/documents.ts'
 /** Names one delivery of a record. It is no secret: it counts only for the user of its member. */
 export interface Receipt {
   readonly broker: number
-  /** Of `memberKeyBytes` random bytes, in hex. */
+  /** Of `MEMBER_KEY_BYTES` random bytes, in hex. */
   readonly member: string
   readonly lock: number
 }
 
-export const memberKeyBytes = 14
-const receiptsMax = 1000
+export const MEMBER_KEY_BYTES = 14
+const RECEIPTS_MAX = 1000
 
 /** All receipts have one length, because `curl -d` removes the line breaks between them. */
 const receiptForm = /^[\w-]{32}$/
@@ -30,15 +30,15 @@ export function receiptText({ broker, member, lock }: Receipt): string {
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))
-    if (texts.add(text).size > receiptsMax)
-      throw refusal(RestCode.tooLarge, `The body has more than ${receiptsMax} receipts. Send several requests.`)
+    if (texts.add(text).size > RECEIPTS_MAX)
+      throw refusal(RestCode.tooLarge, `The body has more than ${RECEIPTS_MAX} receipts. Send several requests.`)
   if (texts.size === 0) throw noReceipts()
   return Array.from(texts, parseReceipt)
 }
 
 async function* textsIn(body: Buffer): AsyncGenerator {
   if (!/^\s*\{/.test(body.toString('latin1', 0, 100))) {
-    if (body.length > 64 * receiptsMax) throw noReceipts()
+    if (body.length > 64 * RECEIPTS_MAX) throw noReceipts()
     yield* body.toString().match(/\S{1,32}/g) ?? []
     return
   }

@@ -7,12 +7,12 @@ import { queryOf } from '../input/fields.ts'
 import { Decoder } from '../schemas/decoder.ts'
 import { formatOf, type ReadOptions } from '../v1/read-options.ts'
 import { recordsAsJson } from '../v1/record-json.ts'
-import { recordsPerTakeMax } from './queue-member.ts'
+import { RECORDS_PER_TAKE_MAX } from './queue-member.ts'
 import { type Membership, queueMembers } from './queue-members.ts'
 import { receiptText } from './receipts.ts'
 
-const waitMsDefault = 20_000
-const waitMsMax = 60_000
+const WAIT_MS_DEFAULT = 20_000
+const WAIT_MS_MAX = 60_000
 /** Takes that wait must leave connections for acknowledgements, streams and Prometheus. */
 const countTake = atOnce(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
 
@@ -20,8 +20,8 @@ const countTake = atOnce(({ connectionsMax }) => Math.floor(0.4 * connectionsMax
 export async function take(request: HttpRequest): Promise<Answer> {
   const { caller, node, signal } = request
   const query = queryOf(request).only(['topic', 'limit', 'wait', 'format'])
-  const recordsMax = query.integer('limit', { min: 1, max: recordsPerTakeMax }) ?? 1
-  const endMs = node.clock.monotonicMs() + Math.min(query.span('wait') ?? waitMsDefault, waitMsMax)
+  const recordsMax = query.integer('limit', { min: 1, max: RECORDS_PER_TAKE_MAX }) ?? 1
+  const endMs = node.clock.monotonicMs() + Math.min(query.span('wait') ?? WAIT_MS_DEFAULT, WAIT_MS_MAX)
   const format = formatOf(query)
   const queue = { group: request.param('group'), topics: topicsOf(request) }
   requireRights(request, queue)

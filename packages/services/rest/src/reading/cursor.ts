@@ -3,9 +3,9 @@ import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError } from '@g
 import { refusal, RestCode } from '../errors.ts'
 
 /** Batches are decompressed on the broker's event loop, which this stops for a few hundredths of a second. */
-export const decompressedBytesMax = 16 << 20
+export const DECOMPRESSED_BYTES_MAX = 16 << 20
 /** A header takes two bytes in a batch, and a hundred as an object. */
-export const headersMax = 10_000
+export const HEADERS_MAX = 10_000
 
 /** The position of a reader in one partition, with what was fetched from there on. Batches are opened one at a time. */
 export class Cursor implements FetchPosition {
@@ -70,9 +70,9 @@ export class Cursor implements FetchPosition {
   }
 
   #nextOf(bytes: Buffer, header: BatchHeader): KafkaRecord | undefined {
-    const bytesMax = Math.max(decompressedBytesMax, header.sizeBytes)
+    const bytesMax = Math.max(DECOMPRESSED_BYTES_MAX, header.sizeBytes)
     try {
-      this.#open ??= { header, ...openBatch(bytes, header, { bytesMax, headersMax }) }
+      this.#open ??= { header, ...openBatch(bytes, header, { bytesMax, headersMax: HEADERS_MAX }) }
       const next = this.#open.records.next()
       if (next.done !== true) return next.value
       return (this.#open = undefined)

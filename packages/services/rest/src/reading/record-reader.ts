@@ -17,17 +17,17 @@ import {
 import { type HttpRequest, onAbort, type OpenSession } from '@gregor/http'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
-import { patienceMs, retryPauseMs } from '../waiting.ts'
+import { PATIENCE_MS, RETRY_PAUSE_MS } from '../waiting.ts'
 import { Cursor } from './cursor.ts'
 import { readAhead } from './read-ahead.ts'
 
-const fetchWaitMs = 1000
+const FETCH_WAIT_MS = 1000
 /** From each leader. A larger batch still comes whole. */
-const fetchBytesMax = 512 << 10
+const FETCH_BYTES_MAX = 512 << 10
 /** A leader that hangs answers with no error, so leaders are also looked up by the clock. */
-const leadersAgeMsMax = 1000
+const LEADERS_AGE_MS_MAX = 1000
 /** Older records are fetched again before they are delivered: compaction, retention or DeleteRecords may have erased them. */
-const fetchedAgeMsMax = 1000
+const FETCHED_AGE_MS_MAX = 1000
 /** The most work in one turn of the event loop. */
 const slice = { records: 500, bytes: 256 << 10, steps: 10_000 }
 
@@ -124,7 +124,7 @@ export class RecordReader {
       // Without this wait, a client that polls rarely and briefly might never get records.
       const waitMs = this.#forgetStale() ? Infinity : wait.waitMs
       this.#startFetches()
-      if (this.#filled().length === 0) await this.#sleep(Math.min(waitMs, leadersAgeMsMax), wait.signal)
+      if (this.#filled().length === 0) await this.#sleep(Math.min(waitMs, LEADERS_AGE_MS_MAX), wait.signal)
     }
     const failure = this.#failure
     this.#failure = undefined
@@ -160,7 +160,7 @@ export class RecordReader {
   #forgetStale(): boolean {
     if (this.#isSkipping) return false
     const nowMs = this.#context.session.clock.monotonicMs()
-    const stale = this.#filled().filter(({ filledAtMs }) => nowMs - filledAtMs > fetchedAgeMsMax)
+    const stale = this.#filled().filter(({ filledAtMs }) => nowMs - filledAtMs > FETCHED_AGE_MS_MAX)
     for (const cursor of stale) cursor.forget()
     // A slow client would otherwise only ever get the first partition.
     if (stale.length > 0) this.#moveToEnd(stale[0]!)
@@ -192,7 +192,7 @@ export class RecordReader {
 
   async #findLeaders(): Promise<void> {
     const { clock, cluster } = this.#context.session
-    if (clock.monotonicMs() - this.#leadersAtMs < leadersAgeMsMax) return
+    if (clock.monotonicMs() - this.#leadersAtMs < LEADERS_AGE_MS_MAX) return
     this.#leaders = await leadersOf(cluster, this.positions)
     this.#leadersAtMs = clock.monotonicMs()
   }
@@ -222,14 +222,14 @@ export class RecordReader {
   async #recover(session: OpenSession, error: unknown): Promise<void> {
     if (session.stopping.aborted) return
     if (error instanceof CommandError && isTemporary(error)) {
-      await session.pause(retryPauseMs)
+      await session.pause(RETRY_PAUSE_MS)
       this.#leadersAtMs = -Infinity
     } else this.#failure = error
   }
 
   async #fetch(session: OpenSession, leader: number, cursors: readonly Cursor[]): Promise<void> {
     const positions = cursors.map(({ position }) => position)
-    const options = { waitMs: fetchWaitMs, bytesMax: fetchBytesMax, readCommitted: this.#options.readCommitted }
+    const options = { waitMs: FETCH_WAIT_MS, bytesMax: FETCH_BYTES_MAX, readCommitted: this.#options.readCommitted }
     const answers = await fetchRecords(await session.cluster.broker(leader), positions, options)
     if (answers.length === 0) throw new CommandError(`broker ${leader} answered for no partition`)
     for (const answer of answers) if (answer.errorCode === ErrorCode.NONE) this.#accept(answer)
@@ -251,7 +251,7 @@ export class RecordReader {
       const isEmpty = answer.errorCode === ErrorCode.NONE && answer.nextOffset === cursor.offset
       if (isEmpty && cursor.offset < answer.highWatermark) continue
       if (answer.errorCode !== ErrorCode.KAFKA_STORAGE_ERROR) cursor.unreadableSinceMs = undefined
-      else if (nowMs - (cursor.unreadableSinceMs ??= nowMs) >= patienceMs) lasting ??= answer
+      else if (nowMs - (cursor.unreadableSinceMs ??= nowMs) >= PATIENCE_MS) lasting ??= answer
     }
     if (lasting !== undefined) throw refusal(RestCode.kafkaFailed, `${failureText(lasting)}.`)
   }
@@ -278,10 +278,10 @@ export class RecordReader {
 }
 
 /** Even an empty header takes this much as text. */
-const headerBytesMin = 24
+const HEADER_BYTES_MIN = 24
 
 export const bytesOf = ({ key, value, headers }: KafkaRecord): number =>
   headers.reduce(
-    (sum, header) => sum + headerBytesMin + header.key.length + (header.value?.length ?? 0),
+    (sum, header) => sum + HEADER_BYTES_MIN + header.key.length + (header.value?.length ?? 0),
     (key?.length ?? 0) + (value?.length ?? 0)
   )

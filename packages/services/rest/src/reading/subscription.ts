@@ -12,7 +12,7 @@ import { type Begin, GroupOffsets, without } from './offsets.ts'
 import type { RecordReader } from './record-reader.ts'
 
 /** How often a member without partitions asks for some while its client waits. */
-const hurryEveryMs = 500
+const HURRY_EVERY_MS = 500
 
 type NamedTopic = Assignment['topics'][number] & { readonly name: string }
 
@@ -108,7 +108,7 @@ export class Subscription {
 
   #hurry(): void {
     const nowMs = this.#session.clock.monotonicMs()
-    if (nowMs - this.#hurriedAtMs < hurryEveryMs) return
+    if (nowMs - this.#hurriedAtMs < HURRY_EVERY_MS) return
     this.#hurriedAtMs = nowMs
     this.#member.hurry()
   }

@@ -17,7 +17,7 @@ import type { OutgoingRecord } from '../writing/topic-writer.ts'
 import { Recent } from '../recent.ts'
 import { schemaHeaderOf } from './schema-header.ts'
 
-const schemasMax = 100
+const SCHEMAS_MAX = 100
 
 /** One line of JSON, or why there is none. */
 export type Decoded = Result<string, string>
@@ -56,7 +56,7 @@ interface Framed {
 /** Turns keys and values that name a schema into JSON. It throws while the registry is away: data must not change its form. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
-  readonly #schemas = new Recent<Result<KnownSchema, string>>(schemasMax)
+  readonly #schemas = new Recent<Result<KnownSchema, string>>(SCHEMAS_MAX)
 
   constructor(context: Pick<HttpRequest, 'caller' | 'node'>) {
     this.#context = context

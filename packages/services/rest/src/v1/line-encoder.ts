@@ -10,7 +10,7 @@ import type { OutgoingRecord } from '../writing/topic-writer.ts'
 
 type Field = 'key' | 'value'
 
-const encodersMax = 100
+const ENCODERS_MAX = 100
 
 /** A key or value that a schema has yet to encode. */
 export interface Pending {
@@ -32,7 +32,7 @@ export interface LineRecord extends OutgoingRecord {
 export class LineEncoder {
   readonly #request: HttpRequest
   readonly #ofQuery: Encoder | undefined
-  readonly #encoders = new Recent<Encoder>(encodersMax)
+  readonly #encoders = new Recent<Encoder>(ENCODERS_MAX)
   readonly #decoder: Decoder
 
   constructor(request: HttpRequest, ofQuery: Encoder | undefined) {

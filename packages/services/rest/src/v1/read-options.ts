@@ -1,4 +1,4 @@
-import { earliestPlausibleMs } from '@gregor/admin'
+import { EARLIEST_PLAUSIBLE_MS } from '@gregor/admin'
 import { logPlace } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
@@ -45,7 +45,7 @@ function fromOf(query: Fields): ReadOptions['from'] {
   const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
   const time = query.time('from', expected)!
   // An offset without its partition would be a time in 1970, and select the beginning of the log.
-  if (/^\d+$/.test(from) && time > 0 && time < earliestPlausibleMs)
+  if (/^\d+$/.test(from) && time > 0 && time < EARLIEST_PLAUSIBLE_MS)
     throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
   return time
 }

@@ -16,7 +16,7 @@ import { planStream, TopicStream } from './topic-stream.ts'
 const eventsType = 'text/event-stream'
 const linesType = 'application/x-ndjson'
 /** Proxies close connections that are silent for long, and only a write shows that a client has vanished. */
-const spaceEveryMs = 15_000
+const SPACE_EVERY_MS = 15_000
 
 export async function readTopic(request: HttpRequest): Promise<Answer> {
   const type = preferred(request.headers['accept'], [eventsType, linesType])
@@ -33,7 +33,7 @@ function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) =
     let writtenAtMs = node.clock.monotonicMs()
     const send: SendEvents = async (events) => {
       const text = [events].flat().map(lineOf).join('')
-      if (text === '' && node.clock.monotonicMs() - writtenAtMs < spaceEveryMs) return
+      if (text === '' && node.clock.monotonicMs() - writtenAtMs < SPACE_EVERY_MS) return
       await write(text === '' ? ' ' : text)
       writtenAtMs = node.clock.monotonicMs()
     }

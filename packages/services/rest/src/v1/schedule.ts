@@ -7,9 +7,9 @@ import type { Fields } from '../input/fields.ts'
 /** Each header that share groups obey, and the parameter that gives it as a time from now. */
 const fromNow = { 'deliver-at': 'delay', 'expires-at': 'expires-in' } as const
 /** Leaders read times of up to 15 digits. */
-const timeMsMax = 10 ** 15 - 1
+const TIME_MS_MAX = 10 ** 15 - 1
 
-const headerValueOf = (ms: number): Buffer => Buffer.from(String(Math.min(Math.round(ms), timeMsMax)))
+const headerValueOf = (ms: number): Buffer => Buffer.from(String(Math.min(Math.round(ms), TIME_MS_MAX)))
 
 export const scheduleParameters = Object.entries(fromNow).flat()
 

@@ -11,9 +11,9 @@ import type { ReadOptions } from './read-options.ts'
 import { recordsAsJson } from './record-json.ts'
 
 /** How often a stream looks for new partitions, and whether its topic is still there. */
-const topicAgeMsMax = 1000
+const TOPIC_AGE_MS_MAX = 1000
 /** Each id names all partitions, so a turn takes fewer records of a wide topic. */
-const idOffsetsPerTurn = 20_000
+const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
   readonly topic: Topic
@@ -119,8 +119,8 @@ export class TopicStream {
   }
 
   async #nextEvents(): Promise<ServerEvent[]> {
-    const perTurn = Math.ceil(idOffsetsPerTurn / this.#plan.start.length)
-    const wait = { waitMs: topicAgeMsMax, signal: this.#request.signal }
+    const perTurn = Math.ceil(ID_OFFSETS_PER_TURN / this.#plan.start.length)
+    const wait = { waitMs: TOPIC_AGE_MS_MAX, signal: this.#request.signal }
     const records = await this.#reader.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
     this.#recordsLeft -= records.length
     const gaps = this.#gaps.splice(0)
@@ -162,7 +162,7 @@ export class TopicStream {
   async #followTopic(): Promise<void> {
     const { topic, partition, group } = this.#plan
     const nowMs = this.#session.clock.monotonicMs()
-    if (nowMs - this.#topicAtMs < topicAgeMsMax) return
+    if (nowMs - this.#topicAtMs < TOPIC_AGE_MS_MAX) return
     this.#topicAtMs = nowMs
     const current = await findTopic(this.#session, topic.name)
     if (current.topicId !== topic.topicId)

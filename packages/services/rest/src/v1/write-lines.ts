@@ -12,9 +12,9 @@ import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
 /** A small file is checked completely before its first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
-const linesPerTurn = 1000
+const LINES_PER_TURN = 1000
 /** A shorter body holds about as much memory as its connection. */
-const uploadBytesMin = 64 << 10
+const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = atOnce(32, 'long uploads of lines')
 
 interface LineWriting {
@@ -33,7 +33,7 @@ interface Block {
 
 /** Writes a body of any length as it arrives. After an error, the answer says exactly which lines are still to be written. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<Answer> {
-  if (Number(request.headers['content-length'] ?? Infinity) >= uploadBytesMin) countUpload(request)
+  if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()
   const refused: { readonly line: number; readonly error: HttpError }[] = []
   let nextLine = 1
@@ -67,7 +67,7 @@ const inLine = (line: number, error: HttpError): HttpError =>
 async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGenerator<Block> {
   // The key and headers of the address are written with each record.
   const commonBytes = request.url.length
-  const blockLines = Math.min(linesPerTurn, Math.ceil(holdLimits.bytesMax / commonBytes))
+  const blockLines = Math.min(LINES_PER_TURN, Math.ceil(holdLimits.bytesMax / commonBytes))
   let line = 0
   for await (const lines of linesIn(request, writing.writer.recordBytesMax)) {
     for (let at = 0; at < lines.length; at += blockLines) {

@@ -8,7 +8,7 @@ import { allTopics, checkPlaces } from '../topics.ts'
 import type { ConsumerInstance } from './consumer-instance.ts'
 import { createInstance } from './instance-homes.ts'
 import { formats, plainTypes, typeOf } from './media-types.ts'
-import { timeoutMsDefault } from './poll.ts'
+import { TIMEOUT_MS_DEFAULT } from './poll.ts'
 
 export interface Call {
   readonly request: HttpRequest
@@ -16,9 +16,9 @@ export interface Call {
   readonly instance: ConsumerInstance
 }
 
-const nameLengthMax = 249
+const NAME_LENGTH_MAX = 249
 /** An instance keeps them in memory. */
-const subscribedTopicsMax = 500
+const SUBSCRIBED_TOPICS_MAX = 500
 /** The last two are the words of Kafka's old consumer, which clients still send. */
 const resets = {
   earliest: 'earliest',
@@ -31,15 +31,15 @@ const resets = {
 export async function create(request: HttpRequest): Promise<object> {
   const body = await bodyOf(request, RestCode.invalidConsumerConfig)
   const name = body.name('name') ?? body.name('id')
-  if (name === '' || (name ?? '').length > nameLengthMax)
-    throw body.wrong('name', `of 1 to ${nameLengthMax} characters`)
+  if (name === '' || (name ?? '').length > NAME_LENGTH_MAX)
+    throw body.wrong('name', `of 1 to ${NAME_LENGTH_MAX} characters`)
   return createInstance(request, name, {
     group: request.param('group'),
     format: body.choice('format', formats) ?? 'binary',
     offsetReset: resets[body.choice('auto.offset.reset', Object.keys(resets) as (keyof typeof resets)[]) ?? 'latest'],
     autoCommit: body.flag('auto.commit.enable') ?? body.flag('enable.auto.commit') ?? true,
     readCommitted: body.choice('isolation.level', ['read_uncommitted', 'read_committed']) === 'read_committed',
-    timeoutMs: body.integer('consumer.request.timeout.ms') ?? timeoutMsDefault,
+    timeoutMs: body.integer('consumer.request.timeout.ms') ?? TIMEOUT_MS_DEFAULT,
     bytesMin: body.integer('fetch.min.bytes', { min: -1 }) ?? 0
   })
 }
@@ -55,8 +55,8 @@ export async function subscribe({ request, body, instance }: Call): Promise<void
     return instance.subscribe({ subscribedTopicRegex: pattern })
   }
   const names = [...new Set(topics ?? body.missing('topics'))]
-  if (names.length > subscribedTopicsMax || names.some(({ length }) => length > nameLengthMax))
-    throw body.wrong('topics', `at most ${subscribedTopicsMax} names of topics. "topic_pattern" can match more`)
+  if (names.length > SUBSCRIBED_TOPICS_MAX || names.some(({ length }) => length > NAME_LENGTH_MAX))
+    throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} names of topics. "topic_pattern" can match more`)
   for (const name of names) request.caller.require(rights.topic.read, name)
   return names.length === 0 ? instance.unsubscribe() : instance.subscribe({ subscribedTopicNames: names })
 }

@@ -1,10 +1,10 @@
 import { type Answer, type HttpRequest, json, noContent, type Part, rights, type Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { Recent } from '../recent.ts'
-import { patienceMs } from '../waiting.ts'
+import { PATIENCE_MS } from '../waiting.ts'
 import { ConsumerInstance, type ConsumerSettings } from './consumer-instance.ts'
-import { idleMsMax, Instances } from './instances.ts'
-import { timeoutMsMax } from './poll.ts'
+import { IDLE_MS_MAX, Instances } from './instances.ts'
+import { TIMEOUT_MS_MAX } from './poll.ts'
 
 /*
  * An instance lives in the broker that created it, and the others forward its requests. An id that a broker has made up names
@@ -12,7 +12,7 @@ import { timeoutMsMax } from './poll.ts'
  */
 
 const madeUpId = /^gregor-(\d{1,10})-[\w-]{22}$/
-const askMs = 5000
+const ASK_MS = 5000
 
 const instances: Part<Instances<ConsumerInstance>> = {
   open: ({ scheduler }) => new Instances(scheduler),
@@ -77,7 +77,7 @@ export function atHome(handle: (request: HttpRequest, instance: ConsumerInstance
     if (answer !== undefined) return answer
     throw refusal(
       RestCode.noInstance,
-      `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. Instances end with their broker, or after ${idleMsMax / 60_000} minutes without a call. Create it again: the group keeps its offsets.`
+      `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. Instances end with their broker, or after ${IDLE_MS_MAX / 60_000} minutes without a call. Create it again: the group keeps its offsets.`
     )
   }
 }
@@ -85,7 +85,8 @@ export function atHome(handle: (request: HttpRequest, instance: ConsumerInstance
 async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
   const name = request.param('instance')
   const homes = request.node.part(knownHomes)
-  const forward = (broker: number): Promise<Answer> => request.forward(broker, { timeoutMs: timeoutMsMax + patienceMs })
+  const forward = (broker: number): Promise<Answer> =>
+    request.forward(broker, { timeoutMs: TIMEOUT_MS_MAX + PATIENCE_MS })
   const likely = homes.get(keyOf(request)) ?? Number(madeUpId.exec(name)?.[1])
   const answer = (await otherBrokers(request)).includes(likely) ? await forward(likely) : undefined
   if (answer !== undefined && answer.status !== 404) return answer
@@ -97,7 +98,7 @@ async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
 
 /** The other broker that has the instance. One that does not answer has none that could be used. */
 async function askAround(request: HttpRequest, name: string): Promise<number | undefined> {
-  const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: askMs } as const
+  const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: ASK_MS } as const
   const brokers = await otherBrokers(request)
   const answers = await Promise.allSettled(brokers.map((broker) => request.caller.askBroker(broker, question)))
   return brokers[

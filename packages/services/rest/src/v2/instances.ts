@@ -1,8 +1,8 @@
 import type { Scheduler, Timer } from '@gregor/base'
 import { refusal, RestCode } from '../errors.ts'
 
-export const idleMsMax = 5 * 60_000
-export const instancesMax = 1000
+export const IDLE_MS_MAX = 5 * 60_000
+export const INSTANCES_MAX = 1000
 
 interface Closable {
   close(how: { readonly confirmed: boolean }): Promise<void>
@@ -28,10 +28,10 @@ export class Instances<Instance extends Closable> {
   }
 
   add(key: string, create: () => Instance): void {
-    if (this.#entries.size >= instancesMax)
+    if (this.#entries.size >= INSTANCES_MAX)
       throw refusal(
         RestCode.tooMany,
-        `This broker has ${instancesMax} consumer instances. Delete unused ones, or use another broker.`
+        `This broker has ${INSTANCES_MAX} consumer instances. Delete unused ones, or use another broker.`
       )
     const entry = { instance: create(), calls: 0 }
     this.#entries.set(key, entry)
@@ -63,6 +63,6 @@ export class Instances<Instance extends Closable> {
 
   #expireLater(key: string, entry: Entry<Instance>): void {
     // If it cannot leave its group, the session timeout removes it.
-    entry.expiry = this.#scheduler.after(idleMsMax, () => void this.delete(key).catch(() => {}))
+    entry.expiry = this.#scheduler.after(IDLE_MS_MAX, () => void this.delete(key).catch(() => {}))
   }
 }

@@ -2,13 +2,13 @@ import { err, ok } from '@gregor/base'
 import { type FetchPosition, partitionText } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { asBase64, asJsonLine, textBytesMax } from '../reading/json-text.ts'
+import { asBase64, asJsonLine, TEXT_BYTES_MAX } from '../reading/json-text.ts'
 import { bytesOf, type ReadRecord, type RecordReader } from '../reading/record-reader.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
 /** An answer ends with the slice of records that reaches it. */
-const answerBytesMax = 2 << 20
+const ANSWER_BYTES_MAX = 2 << 20
 
 /** The records of one answer. The first is taken whatever its size. */
 export class Page {
@@ -52,7 +52,7 @@ export class Page {
         this.#add(record, keys[taken]!, values[taken]!)
         taken++
       }
-      this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= answerBytesMax
+      this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= ANSWER_BYTES_MAX
     } finally {
       reader.unread(records.slice(taken))
     }
@@ -80,7 +80,7 @@ export class Page {
     const show = this.#format === 'binary' ? asBase64 : asJsonLine
     return records.map(({ [field]: bytes }) => {
       const text = bytes === null ? 'null' : show(bytes)
-      return text === undefined ? err(bytes!.length > textBytesMax ? 'it is too large' : 'it is not JSON') : ok(text)
+      return text === undefined ? err(bytes!.length > TEXT_BYTES_MAX ? 'it is too large' : 'it is not JSON') : ok(text)
     })
   }
 }

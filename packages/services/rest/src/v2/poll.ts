@@ -3,14 +3,14 @@ import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import type { RecordReader } from '../reading/record-reader.ts'
-import { patienceMs } from '../waiting.ts'
+import { PATIENCE_MS } from '../waiting.ts'
 import type { Format } from './media-types.ts'
 import { Page } from './page.ts'
 
-export const timeoutMsDefault = 1000
-export const timeoutMsMax = 60_000
+export const TIMEOUT_MS_DEFAULT = 1000
+export const TIMEOUT_MS_MAX = 60_000
 /** After the first records, an answer waits this long for more, such as those of other leaders. */
-const lingerMs = 100
+const LINGER_MS = 100
 
 export interface PollOptions {
   readonly format: Format
@@ -34,11 +34,11 @@ export async function poll(request: HttpRequest, reader: RecordReader, options: 
   try {
     do {
       if (page.isEmpty) await options.prepare?.()
-      const waitMs = Math.max(page.isEmpty ? lingerMs : 0, endMs - clock.monotonicMs())
+      const waitMs = Math.max(page.isEmpty ? LINGER_MS : 0, endMs - clock.monotonicMs())
       const records = await reader.next({ waitMs, signal }, { bytes: bytesMax - page.bytes })
       await page.fill(records, reader)
       if (records.length > 0 && page.bytes >= options.bytesMin)
-        endMs = Math.min(deadline, clock.monotonicMs() + lingerMs)
+        endMs = Math.min(deadline, clock.monotonicMs() + LINGER_MS)
     } while (!page.isFull && !signal.aborted && clock.monotonicMs() < endMs)
   } catch (error) {
     // The records before a failure are delivered. If it lasts, the next read tells it.
@@ -57,7 +57,7 @@ export async function pollPartition(
 ): Promise<string> {
   const { clock } = request.node
   // Longer than the reader retries storage errors, whose message says more.
-  const deadline = clock.monotonicMs() + 2 * patienceMs
+  const deadline = clock.monotonicMs() + 2 * PATIENCE_MS
   let end: number | undefined
   for (;;) {
     const text = await poll(request, reader, options)
@@ -79,7 +79,7 @@ function limitsOf(request: HttpRequest, options: PollOptions): { timeoutMs: numb
     query.integer(name, { min: -1, max: Infinity })
   )
   return {
-    timeoutMs: Math.min(timeout < 0 ? options.timeoutMs : timeout, timeoutMsMax),
+    timeoutMs: Math.min(timeout < 0 ? options.timeoutMs : timeout, TIMEOUT_MS_MAX),
     bytesMax: bytes > 0 ? bytes : Infinity
   }
 }

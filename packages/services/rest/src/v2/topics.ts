@@ -9,7 +9,7 @@ import { positionsAt } from '../reading/offsets.ts'
 import { RecordReader } from '../reading/record-reader.ts'
 import { allTopics, numberInPath, partitionInPath, topicInPath } from '../topics.ts'
 import { answering, answerType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
-import { pollPartition, timeoutMsDefault } from './poll.ts'
+import { pollPartition, TIMEOUT_MS_DEFAULT } from './poll.ts'
 import { produce } from './produce.ts'
 
 const countRead = atOnce(200, 'reads without an instance')
@@ -130,7 +130,7 @@ async function readPartition(request: HttpRequest): Promise<Answer> {
       type,
       await pollPartition(request, reader, {
         format: formatOf(type),
-        timeoutMs: timeoutMsDefault,
+        timeoutMs: TIMEOUT_MS_DEFAULT,
         bytesMin: 0,
         signal: request.signal,
         endOf: async () => (await positionsAt(request.session, [position], logPlace.latest))[0]!.offset

@@ -8,9 +8,9 @@ import { produceEach } from './produce-each.ts'
 import { batchedRecord, streamedRecord } from './record-request.ts'
 import { clusterRoute } from './resources.ts'
 
-const entriesMax = 10
+const ENTRIES_MAX = 10
 /** A shorter body is answered at once, and does not count among the streams of the broker. */
-const streamedBytesMin = 16 << 10
+const STREAMED_BYTES_MIN = 16 << 10
 const right = 'Write on the topic'
 
 export const v3ProduceRoutes: readonly Route[] = [
@@ -24,14 +24,14 @@ export const v3ProduceRoutes: readonly Route[] = [
     produceStream
   ),
   clusterRoute(
-    { method: 'POST', path: '/topics/{topic}/records:batch', doc: `Writes up to ${entriesMax} \`entries\`.`, right },
+    { method: 'POST', path: '/topics/{topic}/records:batch', doc: `Writes up to ${ENTRIES_MAX} \`entries\`.`, right },
     produceBatch
   )
 ]
 
 async function produceStream(request: HttpRequest): Promise<Answer> {
   const answers = answersTo(request, await TopicWriter.open(request, request.param('topic')))
-  if (Number(request.headers['content-length']) < streamedBytesMin) {
+  if (Number(request.headers['content-length']) < STREAMED_BYTES_MIN) {
     let text = ''
     for await (const lines of answers) text += lines
     return content('application/json', text)
@@ -62,8 +62,8 @@ async function produceBatch(request: HttpRequest): Promise<Answer> {
   const writer = await TopicWriter.open(request, request.param('topic'))
   const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
   const entries = body.objects('entries') ?? []
-  if (entries.length === 0 || entries.length > entriesMax)
-    throw body.wrong('entries', `a list of 1 to ${entriesMax} records. The same path without :batch takes any number`)
+  if (entries.length === 0 || entries.length > ENTRIES_MAX)
+    throw body.wrong('entries', `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch takes any number`)
   const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
   if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with different ids')
   const outcomes = await produceEach(

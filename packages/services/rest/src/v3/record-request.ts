@@ -7,7 +7,7 @@ import type { OutgoingRecord } from '../writing/topic-writer.ts'
 const schemaFields = ['subject', 'subject_name_strategy', 'schema_id', 'schema_version', 'schema']
 const recordFields = ['partition_id', 'headers', 'key', 'value', 'timestamp']
 /** The last moment that JavaScript can write as a date. */
-const timestampMax = 8.64e15
+const TIMESTAMP_MAX = 8.64e15
 
 /** A key or a value: its bytes, or JSON that a schema has yet to encode. */
 type Data =
@@ -39,7 +39,7 @@ export const batchedRecord = (entry: Fields): RecordRequest => recordOf(entry.on
 
 function recordOf(fields: Fields): RecordRequest {
   const timestamp = fields.time('timestamp')
-  if (timestamp !== undefined && timestamp > timestampMax) throw fields.wrong('timestamp', 'in milliseconds')
+  if (timestamp !== undefined && timestamp > TIMESTAMP_MAX) throw fields.wrong('timestamp', 'in milliseconds')
   return {
     partition: fields.integer('partition_id'),
     timestamp,

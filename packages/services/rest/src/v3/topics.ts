@@ -6,11 +6,11 @@ import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
-import { patienceMs } from '../waiting.ts'
+import { PATIENCE_MS } from '../waiting.ts'
 import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
 
 const path = '/topics/{topic}'
-const brokersDefault = -1
+const BROKERS_DEFAULT = -1
 const operations = [
   'read',
   'write',
@@ -85,9 +85,9 @@ async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
     'validate_only'
   ])
   const validateOnly = body.flag('validate_only') ?? false
-  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: patienceMs }
+  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: PATIENCE_MS }
   const connection = await request.session.cluster.any()
-  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: patienceMs })).topics[0]!
+  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: PATIENCE_MS })).topics[0]!
   checked(created.errorCode, `Topic ${created.name} was not created`, created.errorMessage)
   const headers = { location: cluster.at('topic', created.name).url }
   return json(topicJson(request, cluster, created), validateOnly ? {} : { status: 201, headers })
@@ -95,8 +95,8 @@ async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
 
 const newTopicOf = (body: Fields) => ({
   name: body.name('topic_name') ?? body.missing('topic_name'),
-  numPartitions: body.integer('partitions_count', { min: brokersDefault }) ?? brokersDefault,
-  replicationFactor: body.integer('replication_factor', { min: brokersDefault, max: 2 ** 15 - 1 }) ?? brokersDefault,
+  numPartitions: body.integer('partitions_count', { min: BROKERS_DEFAULT }) ?? BROKERS_DEFAULT,
+  replicationFactor: body.integer('replication_factor', { min: BROKERS_DEFAULT, max: 2 ** 15 - 1 }) ?? BROKERS_DEFAULT,
   assignments: (body.objects('replicas_assignments') ?? []).map((assignment) => ({
     partitionIndex: assignment.integer('partition_id') ?? assignment.missing('partition_id'),
     brokerIds: assignment.list('broker_ids', (item, at) => item.integer(at)) ?? assignment.missing('broker_ids')
@@ -117,8 +117,8 @@ async function grow(request: HttpRequest, cluster: Place): Promise<Answer> {
 
 async function remove(request: HttpRequest): Promise<void> {
   const { name } = await topicInPath(request)
-  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: patienceMs }
+  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: PATIENCE_MS }
   const connection = await request.session.cluster.any()
-  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: patienceMs })
+  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: PATIENCE_MS })
   for (const { errorCode, errorMessage } of responses) checked(errorCode, `Topic ${name} was not deleted`, errorMessage)
 }

@@ -2,9 +2,9 @@ import type { Producer } from '@gregor/client'
 import type { Part } from '@gregor/http'
 import { Recent } from '../recent.ts'
 
-const partitionsMax = 10_000
-const idleMax = 256
-const epochMax = 2 ** 15 - 1
+const PARTITIONS_MAX = 10_000
+const IDLE_MAX = 256
+const EPOCH_MAX = 2 ** 15 - 1
 
 /** What makes a batch known to a log when it is sent again. */
 export interface BatchIdentity extends Producer {
@@ -16,7 +16,7 @@ export interface BatchIdentity extends Producer {
  * memory. This way a partition gets as many ids as batches were under way at once.
  */
 export class ProducerPool {
-  readonly #idle = new Recent<BatchIdentity[]>(partitionsMax)
+  readonly #idle = new Recent<BatchIdentity[]>(PARTITIONS_MAX)
 
   take(partition: string): BatchIdentity | undefined {
     return this.#idle.get(partition)?.pop()
@@ -28,13 +28,13 @@ export class ProducerPool {
 
   /** The batch may be in the log after all. With the same epoch, the log would take the next one for its duplicate. */
   failed(partition: string, { producerId, producerEpoch }: BatchIdentity): void {
-    if (producerEpoch + 1 < epochMax)
+    if (producerEpoch + 1 < EPOCH_MAX)
       this.#put(partition, { producerId, producerEpoch: producerEpoch + 1, baseSequence: 0 })
   }
 
   #put(partition: string, identity: BatchIdentity): void {
     const idle = this.#idle.get(partition) ?? []
-    if (idle.length < idleMax) idle.push(identity)
+    if (idle.length < IDLE_MAX) idle.push(identity)
     this.#idle.set(partition, idle)
   }
 }

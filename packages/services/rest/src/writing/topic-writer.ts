@@ -5,10 +5,10 @@ import { type HttpError, type HttpRequest, rights } from '@gregor/http'
 import { BatchBuilder, ErrorCode, type NewRecord } from '@gregor/protocol'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { findTopic, noSuchPartition, type Topic } from '../topics.ts'
-import { patienceMs } from '../waiting.ts'
+import { PATIENCE_MS } from '../waiting.ts'
 import { producerPool } from './producer-pool.ts'
 
-const partitionsAtOnce = 32
+const PARTITIONS_AT_ONCE = 32
 /** Bodies are parsed at one go, and take many times their size as objects. */
 const bodyBytes = { min: 1 << 20, max: 16 << 20 }
 /** Errors by which a log says that it has lost track of a producer, as after an unclean election. Nothing was written. */
@@ -53,7 +53,7 @@ export class TopicWriter {
     const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0)
     this.#sender = new BatchSender(context.session, topic.name, {
       acks: -1,
-      retryMs: patienceMs,
+      retryMs: PATIENCE_MS,
       until: context.signal,
       leaders: new Map(
         led.map(({ partitionIndex: partition, leaderId }) => [
@@ -84,7 +84,7 @@ export class TopicWriter {
       timestamp,
       partition: partition ?? (key === null ? this.#keylessPartition : partitionOfKey(key, count))
     }))
-    const gate = new Gate(partitionsAtOnce)
+    const gate = new Gate(PARTITIONS_AT_ONCE)
     const partitions = groupBy(pending, ({ partition }) => partition)
     await Promise.all(Array.from(partitions, ([partition, own]) => gate.run(() => this.#writeOrFail(partition, own))))
     return pending.map(({ result }) => result!)

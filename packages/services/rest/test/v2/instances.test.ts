@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
-import { Instances, instancesMax } from '../../src/v2/instances.ts'
+import { Instances, INSTANCES_MAX } from '../../src/v2/instances.ts'
 
 const minute = 60_000
 
@@ -33,8 +33,8 @@ test('a deleted instance leaves no timer that would end the next of its name', a
 
 test('their number is bounded, and all end with the broker', async () => {
   const { instances, closed, add } = table()
-  for (let count = 0; count < instancesMax; count++) add(String(count))
+  for (let count = 0; count < INSTANCES_MAX; count++) add(String(count))
   expect(() => add('more')).toThrow('Delete unused ones')
   await instances.close()
-  expect(closed).toHaveLength(instancesMax)
+  expect(closed).toHaveLength(INSTANCES_MAX)
 })

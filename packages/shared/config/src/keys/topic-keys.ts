@@ -13,7 +13,7 @@ import {
 import { unsupportedTopicKeys } from './unsupported-topic-keys.ts'
 
 /** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
-const longMax = 2 ** 63
+const LONG_MAX = 2 ** 63
 
 /** A list of replicas, as kafka-reassign-partitions sets it (KIP-73). */
 const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
@@ -103,14 +103,14 @@ export const topicKeys = configKeys({
     doc: 'Whether a replica must flush a record to disk before it counts as replicated there. false = as in Apache Kafka: faster, but records are lost when all replicas lose power at once.'
   }),
   'flush.messages': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     brokerDefault: 'log.flush.interval.messages',
     ignored: true,
     doc: 'Accepted for compatibility, without effect: flush.before.ack decides when records are flushed.'
   }),
   'flush.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 0,
     brokerDefault: 'log.flush.interval.ms',
     ignored: true,
@@ -174,7 +174,7 @@ export const topicKeys = configKeys({
     'Replicas from which followers copy no faster than leader.replication.throttled.rate of their broker while those are not in sync'
   ),
   'max.compaction.lag.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     brokerDefault: 'log.cleaner.max.compaction.lag.ms',
     doc: 'The longest time that a record of a compacted topic may stay uncompacted, whatever min.cleanable.dirty.ratio says. A segment ends after this time, too; without new records, at the next retention check.'
@@ -192,7 +192,7 @@ export const topicKeys = configKeys({
     doc: "How far a producer's timestamp may be ahead of the broker's clock."
   }),
   'message.timestamp.before.max.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 0,
     brokerDefault: 'log.message.timestamp.before.max.ms',
     doc: "How far a producer's timestamp may be behind the broker's clock."

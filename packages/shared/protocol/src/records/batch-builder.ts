@@ -3,7 +3,7 @@ import { type BatchOptions, finishBatch, putRecord, recordBytes } from './build.
 import type { NewRecord } from './record.ts'
 import { putVarint, varintBytes } from './varint.ts'
 
-const firstBytes = 1024
+const FIRST_BYTES = 1024
 
 /**
  * A record batch to which records are added one by one. Each is encoded at once, and no object stays of it: for those who
@@ -17,7 +17,7 @@ export class BatchBuilder {
   #maxTimestamp = 0
 
   /** `bytesExpected`: what the batch will take, where that is known; it grows beyond that too. */
-  constructor({ bytesExpected = firstBytes } = {}) {
+  constructor({ bytesExpected = FIRST_BYTES } = {}) {
     this.#buffer = Buffer.allocUnsafe(Math.max(bytesExpected, BATCH_HEADER_BYTES))
   }
 

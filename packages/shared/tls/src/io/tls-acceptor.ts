@@ -6,7 +6,7 @@ import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
 /** How long a client may take until it has sent its first bytes, and again for the handshake. */
-const handshakeMs = 30_000
+const HANDSHAKE_MS = 30_000
 
 /** The first byte of a TLS handshake. */
 const TLS_HANDSHAKE = 0x16
@@ -35,7 +35,7 @@ export class TlsAcceptor {
     this.#server = createServer({
       ...tls.parameters,
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
-      handshakeTimeout: handshakeMs,
+      handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
       // A client without a certificate is told so by TLS itself. One with a bad certificate is refused in any case.
       rejectUnauthorized: clientAuth === 'required'
@@ -56,7 +56,7 @@ export class TlsAcceptor {
   accept(socket: Socket, outcome: TlsOutcome, clearText: (first: Buffer) => TlsRefusal): void {
     this.#watch(socket)
     const giveUp = (): void => void socket.destroy()
-    socket.setTimeout(handshakeMs, giveUp)
+    socket.setTimeout(HANDSHAKE_MS, giveUp)
     socket.once('data', (first) => {
       socket.setTimeout(0, giveUp)
       socket.pause()

@@ -8,8 +8,8 @@ import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
 /** Calls to a working bucket may take effect this long after their process has ended. */
-const lateCallsMs = 200
-const limitMs = 60_000
+const LATE_CALLS_MS = 200
+const LIMIT_MS = 60_000
 
 /** How often a seed restores its cluster from one backup. Drawn apart, so that other runs are what they would be without this. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
@@ -56,7 +56,7 @@ async function stopAll(cluster: SimCluster, random: SeededRandom): Promise<void>
     else node.kill()
   }
   await until(cluster, () => cluster.nodes.every(({ up }) => !up), 'stop')
-  await cluster.run(lateCallsMs)
+  await cluster.run(LATE_CALLS_MS)
 }
 
 async function bootAll(cluster: SimCluster): Promise<void> {
@@ -65,7 +65,7 @@ async function bootAll(cluster: SimCluster): Promise<void> {
 }
 
 async function until(cluster: SimCluster, done: () => boolean, what: string): Promise<void> {
-  if (await cluster.run(limitMs, done)) return
+  if (await cluster.run(LIMIT_MS, done)) return
   throw cluster.watch.failure ?? new Violation('L1', `the cluster does not ${what} for its backup or restore`)
 }
 

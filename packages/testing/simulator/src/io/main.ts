@@ -12,7 +12,7 @@ npm run simulate -- [--first N] --minutes M           seeds from N on, for M min
    --queues   every run has share groups    --tier   every run has a bucket`
 
 /** Between two signs of life of a long range. */
-const seedsPerWord = 1_000
+const SEEDS_PER_WORD = 1_000
 
 /** The command line of the simulator. Resolves with the exit code. */
 async function main(): Promise<number> {
@@ -82,7 +82,7 @@ async function many(options: {
     },
     onResult: (result) => {
       tally.add(result)
-      if (tally.seeds % seedsPerWord === 0) console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
+      if (tally.seeds % SEEDS_PER_WORD === 0) console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
       console.log(

@@ -11,7 +11,7 @@ import { SuiteRunner } from './suite-runner.ts'
 const usage = 'npm test -- mutants [--check] [--only NAME]... [--simulate] [--seeds N] [--jobs N]'
 const page = fileURLToPath(new URL('../../../../../docs/reference/mutants.md', import.meta.url))
 /** Real time that one seed may take; it takes a fraction of a second. */
-const seedMsMax = 30_000
+const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
@@ -30,7 +30,7 @@ async function main(): Promise<number> {
   const jobs = positive('--jobs', values.jobs)
   const mutants = chosen(values.only)
   if (values.check) return check(mutants)
-  const simulator = new MutantRunner({ seedsMax, seedMsMax })
+  const simulator = new MutantRunner({ seedsMax, seedMsMax: SEED_MS_MAX })
   const suites = new SuiteRunner()
   const tryOne = (mutant: Mutant): Promise<MutantResult> =>
     mutant.outside === undefined || values.simulate ? simulator.try(mutant) : suites.try(mutant, mutant.outside.suite)

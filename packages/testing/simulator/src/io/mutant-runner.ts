@@ -18,7 +18,7 @@ type End =
   | { readonly kind: 'hung'; readonly seed: number }
 
 /** A mutant that hangs this often is given up. */
-const hangsMax = 3
+const HANGS_MAX = 3
 
 /** Tries mutants in processes of their own. */
 export class MutantRunner {
@@ -42,7 +42,7 @@ export class MutantRunner {
         const { seed, invariant, message } = end
         return { mutant, outcome: 'caught', seeds: seed, foundBy: invariant, message }
       }
-      if (end.kind === 'hung' && ++hangs === hangsMax) return this.#notCaught(mutant, 'hung', end.seed)
+      if (end.kind === 'hung' && ++hangs === HANGS_MAX) return this.#notCaught(mutant, 'hung', end.seed)
       firstSeed = end.seed + 1
     }
     return this.#notCaught(mutant, hangs > 0 ? 'hung' : 'missed', seedsMax)

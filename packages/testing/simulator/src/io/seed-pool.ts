@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import type { SeedResult, SeedTask } from './seed-messages.ts'
 
 /** A seed that takes longer is stuck: most take a second, and many times that while other work has the processors. */
-const seedMsMax = 900_000
+const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /** Runs leave short-lived objects by the million: a larger nursery spares a tenth of the time. */
 const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
@@ -50,8 +50,8 @@ function ask(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
     const timer = setTimeout(() => {
       child.off('exit', onExit)
       child.kill('SIGKILL')
-      end(failed('hang', `no end after ${seedMsMax / 1_000} s`))
-    }, seedMsMax)
+      end(failed('hang', `no end after ${SEED_MS_MAX / 1_000} s`))
+    }, SEED_MS_MAX)
     child.once('message', end)
     child.once('exit', onExit)
     child.send(task)

@@ -2,7 +2,7 @@ import { runSeed } from '../run/run-seed.ts'
 import type { SeedTask, SeedResult } from './seed-messages.ts'
 
 /** One in so many seeds runs twice: both must have the same trace. */
-const repeatEvery = 50
+const REPEAT_EVERY = 50
 
 // The parent is gone.
 process.on('disconnect', () => process.exit(1))
@@ -12,7 +12,7 @@ process.on('message', (task: SeedTask) => {
 
 async function work({ seed, ...forced }: SeedTask): Promise<void> {
   const report = await runSeed(seed, forced)
-  const again = seed % repeatEvery === 0 ? await runSeed(seed, forced) : undefined
+  const again = seed % REPEAT_EVERY === 0 ? await runSeed(seed, forced) : undefined
   const repeats = again === undefined || again.traceHash === report.traceHash
   const result: SeedResult = {
     seed,

@@ -9,7 +9,7 @@ import { compiledCode, root } from './compiled-code.ts'
 
 const jest = join(root, 'node_modules/jest/bin/jest.js')
 /** Real time that a test file may take. */
-const suiteMsMax = 300_000
+const SUITE_MS_MAX = 300_000
 
 /** The part of jest's JSON report that is read here. */
 interface JestReport {
@@ -70,7 +70,7 @@ async function runJest(order: SuiteOrder, folder: string): Promise<JestReport> {
   const args = ['--config', config, '--json', '--outputFile', output, '--silent']
   const nodeArgs = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', jest, ...args]
   const stderr = await new Promise<string>((resolve) => {
-    execFile(process.execPath, nodeArgs, { cwd: root, timeout: suiteMsMax }, (_error, _stdout, text) => resolve(text))
+    execFile(process.execPath, nodeArgs, { cwd: root, timeout: SUITE_MS_MAX }, (_error, _stdout, text) => resolve(text))
   })
   const text = await readFile(output, 'utf8').catch(() => undefined)
   if (text === undefined) throw new MutantError(`${order.suite} did not end: ${stderr.slice(-2_000)}`)

@@ -162,7 +162,7 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: 'controller-gives-producer-ids-twice',
     in: 'allocateProducerIds',
-    find: "records: [{ type: 'producerIds', nextProducerId: first + producerIdBlockSize }]",
+    find: "records: [{ type: 'producerIds', nextProducerId: first + PRODUCER_ID_BLOCK_SIZE }]",
     replace: 'records: []',
     breaks: 'Every broker gets the same block of producer ids.',
     violates: ['T1', 'P3']

@@ -1,5 +1,5 @@
 import { rackAwareSelector } from '@gregor/config'
-import { minInsyncReplicasDefault, type WorkloadShape } from '../types.ts'
+import { MIN_INSYNC_REPLICAS_DEFAULT, type WorkloadShape } from '../types.ts'
 import type { NetworkTemper } from '../world/network.ts'
 import { SeededRandom } from '../world/random.ts'
 import { type DiskTemper, mainDir, spareDir } from '../world/sim-disk.ts'
@@ -191,7 +191,7 @@ function drawProperties(random: SeededRandom, nodeCount: number): string[] {
     `offsets.topic.num.partitions=${1 + random.int(2)}`,
     `offsets.topic.replication.factor=${replicas}`,
     `offsets.topic.segment.bytes=${pick([2_048, 4_096, 1 << 20])}`,
-    `min.insync.replicas=${minInsyncReplicasDefault}`,
+    `min.insync.replicas=${MIN_INSYNC_REPLICAS_DEFAULT}`,
     // Clocks of brokers jump by years.
     'log.message.timestamp.before.max.ms=9007199254740991',
     'log.message.timestamp.after.max.ms=9007199254740991',

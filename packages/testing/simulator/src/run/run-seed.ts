@@ -39,10 +39,10 @@ export interface RunReport {
 const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, check: 120_000 }
 
 /** The scrub begins ten seconds after a start, and the logs of a run are small. */
-const scrubMs = 15_000
+const SCRUB_MS = 15_000
 
 /** How long clients go on with new work while the cluster heals. */
-const workMs = 2_000
+const WORK_MS = 2_000
 
 /** Runs one seed from boot to the last comparison. Never rejects: what goes wrong is in the report. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<RunReport> {
@@ -155,7 +155,7 @@ class Run {
     this.injector.heal()
     // By a clock that is a year behind, no job with a time would ever be due.
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
-    await cluster.run(workMs, () => this.#cluster.atEase())
+    await cluster.run(WORK_MS, () => this.#cluster.atEase())
     await cluster.run(300)
     await this.#healUnderLoad()
     const busy = (): string =>
@@ -178,7 +178,7 @@ class Run {
 
     // A bit that was flipped where nobody reads is found by the scrub, which then has been everywhere.
     if (cluster.nodes.some(({ damaged }) => damaged)) {
-      await cluster.run(scrubMs)
+      await cluster.run(SCRUB_MS)
       await this.#until(
         'L1',
         limitsMs.heal,

@@ -210,7 +210,7 @@ class Connection implements ClientConnection, Conversation {
 
   #respond(chunks: readonly Buffer[]): void {
     if (this.#serverOver || this.listener.process.dead) return
-    const frame = Buffer.concat(chunks).subarray(sizeBytes)
+    const frame = Buffer.concat(chunks).subarray(SIZE_BYTES)
     this.#memory?.responseQueued(frame.length)
     // The network takes it at once, whatever it does with it.
     this.#memory?.responseSent(frame.length)
@@ -247,4 +247,4 @@ class Connection implements ClientConnection, Conversation {
 }
 
 /** Before each frame on a real connection. */
-const sizeBytes = 4
+const SIZE_BYTES = 4

@@ -35,7 +35,7 @@ export interface Conversation {
 const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** How often something that got no answer is sent again. */
-const resendMs = 400
+const RESEND_MS = 400
 
 /** Hosts, the ways between them, and what travels on them. */
 export class SimNetwork {
@@ -108,7 +108,7 @@ export class SimNetwork {
     this.staleNames.clear()
     for (const [key, route] of this.#routes) {
       route.extraDelayMs = 0
-      this.heal(Math.floor(key / hostsMax), key % hostsMax)
+      this.heal(Math.floor(key / HOSTS_MAX), key % HOSTS_MAX)
     }
   }
 
@@ -167,11 +167,11 @@ export class SimNetwork {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)
     const again = (): void => this.carryInTheEnd(from, to, message)
-    this.#time.plan({ delayMs: resendMs, process: undefined, label: 'resend', run: again })
+    this.#time.plan({ delayMs: RESEND_MS, process: undefined, label: 'resend', run: again })
   }
 
   #route(from: number, to: number): Route {
-    const key = from * hostsMax + to
+    const key = from * HOSTS_MAX + to
     let route = this.#routes.get(key)
     if (route === undefined) {
       route = { cut: false, cuts: 0, extraDelayMs: 0, distanceMs: 0 }
@@ -181,7 +181,7 @@ export class SimNetwork {
   }
 }
 
-const hostsMax = 1_000
+const HOSTS_MAX = 1_000
 
 function concerns({ hosts }: Conversation, one: number, other: number): boolean {
   return hosts.includes(one) && hosts.includes(other)

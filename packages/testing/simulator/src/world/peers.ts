@@ -28,7 +28,7 @@ import { type Codec, SimStream } from './peer-stream.ts'
 import { SimProcess } from './sim-process.ts'
 
 /** How long a dial to a silent host is kept up (rpc's connectTimeoutMs). */
-const connectTimeoutMs = 2_000
+const CONNECT_TIMEOUT_MS = 2_000
 
 const codecs = {
   raft: {
@@ -167,7 +167,7 @@ export class PeerWorld {
     this.#forgetEnded()
     this.#streams.add(stream)
     if (server === undefined) {
-      process.after(network.passes(process.host, to) ? network.delayMs(process.host, to) : connectTimeoutMs, () =>
+      process.after(network.passes(process.host, to) ? network.delayMs(process.host, to) : CONNECT_TIMEOUT_MS, () =>
         fail(`node ${to} does not listen`)
       )
       return stream
@@ -184,7 +184,7 @@ export class PeerWorld {
       if (!admitted.ok) return fail(admitted.error, 'refused')
       return handler(stream.far, admitted.value)
     })
-    process.after(connectTimeoutMs, () => {
+    process.after(CONNECT_TIMEOUT_MS, () => {
       if (!arrived) fail('not connected in time')
     })
     return stream

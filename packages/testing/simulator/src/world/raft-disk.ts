@@ -16,7 +16,7 @@ interface Content {
 const nothing: Content = { hardState: undefined, snapshot: undefined, entries: [], origin: undefined, number: 0 }
 
 /** How far back the end of a damaged log may lie. */
-const earlierMax = 8
+const EARLIER_MAX = 8
 
 /**
  * The metadata log's place on a disk: a database that writes ahead to one sequential file, as LevelDB does. A power cut
@@ -54,7 +54,7 @@ export class RaftDisk {
     const content = { ...change, number: Math.max(this.#content.number, this.#mark) + 1 }
     this.#content = content
     if (sync) {
-      this.#earlier = [...this.#earlier, this.#durable].slice(-earlierMax)
+      this.#earlier = [...this.#earlier, this.#durable].slice(-EARLIER_MAX)
       this.#durable = content
       this.#mark = content.number
       this.#unsynced = []

@@ -31,7 +31,7 @@ export type BucketStep = `${BucketCall['kind']} ${'sent' | 'done' | 'answered'}`
 
 const wayMs = { least: 1, most: 40, slowest: 3_000 }
 /** When a broker gives up a call without an answer. */
-const timeoutMs = 1_500
+const TIMEOUT_MS = 1_500
 
 export interface SimBucketOptions {
   readonly time: WorldTime
@@ -89,9 +89,9 @@ export class SimBucket {
     const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not answer'))
     this.onStep(`${kind} sent`, process.host)
     if (mishap === 'refused') return answer(way(), () => fail(new BucketError('forbidden', 'the bucket refuses')))
-    if (mishap === 'late' || mishap === 'twice') arrive(timeoutMs + random.between(1, wayMs.slowest), true)
-    if (mishap === 'late' || mishap === 'away') return answer(timeoutMs, giveUp)
-    arrive(way(), false, (tell) => (mishap === 'unanswered' ? answer(timeoutMs, giveUp) : answer(way(), tell)))
+    if (mishap === 'late' || mishap === 'twice') arrive(TIMEOUT_MS + random.between(1, wayMs.slowest), true)
+    if (mishap === 'late' || mishap === 'away') return answer(TIMEOUT_MS, giveUp)
+    arrive(way(), false, (tell) => (mishap === 'unanswered' ? answer(TIMEOUT_MS, giveUp) : answer(way(), tell)))
   }
 }
 

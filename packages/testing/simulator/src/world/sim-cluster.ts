@@ -34,8 +34,8 @@ export interface SimClusterOptions {
 }
 
 /** Hosts of clients have ids from here on. */
-const firstClientHost = 900
-const eventsPerLook = 16
+const FIRST_CLIENT_HOST = 900
+const EVENTS_PER_LOOK = 16
 
 /** Machines, network, time and those who watch. */
 export class SimCluster implements ObservedCluster {
@@ -109,7 +109,7 @@ export class SimCluster implements ObservedCluster {
       { length: nodeCount },
       (_, index) => new SimNode(index + 1, surroundings, this.random.fork())
     )
-    this.clock = new SimProcess({ name: 'observer', host: firstClientHost - 1, time: this.time })
+    this.clock = new SimProcess({ name: 'observer', host: FIRST_CLIENT_HOST - 1, time: this.time })
   }
 
   get nowMs(): number {
@@ -169,7 +169,7 @@ export class SimCluster implements ObservedCluster {
   }
 
   #nextClientHost(): number {
-    const host = firstClientHost + this.#clientHosts.length
+    const host = FIRST_CLIENT_HOST + this.#clientHosts.length
     this.#clientHosts.push(host)
     return host
   }
@@ -177,7 +177,7 @@ export class SimCluster implements ObservedCluster {
   /** Runs until `done`, a failure, or the end of the time. `done` is looked at now and then. */
   async run(forMs: number, done: () => boolean = () => false): Promise<boolean> {
     let events = 0
-    const lookNow = (): boolean => events++ % eventsPerLook === 0 && done()
+    const lookNow = (): boolean => events++ % EVENTS_PER_LOOK === 0 && done()
     await this.time.run(this.time.nowMs + forMs, () => this.watch.failure !== undefined || lookNow())
     return this.watch.failure === undefined && done()
   }

@@ -41,7 +41,7 @@ function isWriting(kind: FileOperation['kind'], path: string): boolean {
 }
 
 /** The metadata log waits so long for room, as the one in LevelDB does. */
-const metadataWaitMs = 10_000
+const METADATA_WAIT_MS = 10_000
 
 /** The log dir that has the metadata log, and one on a disk of its own that some clusters have. */
 export const mainDir = '/data'
@@ -123,7 +123,7 @@ export class SimDisk {
   /** For the metadata log, which has no file operations of its own here. */
   readonly raftWait = async (process: SimProcess, kind: 'read' | 'write' | 'sync'): Promise<void> => {
     const retry = new ShortageRetry({ clock: process, scheduler: process, logger: silentLogger })
-    retry.waitUpTo(metadataWaitMs)
+    retry.waitUpTo(METADATA_WAIT_MS)
     await retry.run('/metadata', async () => this.before(process, { kind, path: '/metadata' }))
     if (process.dead) await new Promise(() => {})
   }

@@ -33,7 +33,7 @@ export interface NodeSurroundings {
 const THREAD_MS_MAX = 20
 
 /** How long a supervisor waits before it starts a process again that ended by itself. */
-const superviseMs = 1_000
+const SUPERVISE_MS = 1_000
 
 /** One machine of the cluster: a disk, and the processes that run on it one after the other. */
 export class SimNode implements ObservedNode {
@@ -222,7 +222,7 @@ export class SimNode implements ObservedNode {
     note(`exit ${this.id}: ${error.message}`)
     this.kill()
     time.plan({
-      delayMs: superviseMs,
+      delayMs: SUPERVISE_MS,
       process: undefined,
       label: 'supervisor',
       run: () => {

@@ -3,9 +3,9 @@ import { EventQueue, type SimEvent } from './event-queue.ts'
 import type { PlannedEvent, WorldTime } from './world-time.ts'
 
 /** More than that without time passing is a loop. */
-const eventsPerMomentMax = 20_000
+const EVENTS_PER_MOMENT_MAX = 20_000
 /** Then the host gets to see rejections that nobody handled. */
-const eventsPerBurst = 200
+const EVENTS_PER_BURST = 200
 
 export interface SimTimeOptions {
   /** Runs everything that the present event set off at once: promise reactions. */
@@ -65,7 +65,7 @@ export class SimTime implements WorldTime {
   /** Some events; undefined = there is more to come. */
   #burst(untilMs: number, done: () => boolean): boolean | undefined {
     this.#options.drain()
-    for (let left = eventsPerBurst; left > 0; left--) {
+    for (let left = EVENTS_PER_BURST; left > 0; left--) {
       if (done()) return true
       const event = this.#queue.peek()
       if (event === undefined || event.atMs > untilMs) {
@@ -80,7 +80,7 @@ export class SimTime implements WorldTime {
 
   #execute(event: SimEvent): void {
     if (event.atMs > this.nowMs) this.#inOneMoment = 0
-    else if (++this.#inOneMoment > eventsPerMomentMax) {
+    else if (++this.#inOneMoment > EVENTS_PER_MOMENT_MAX) {
       throw new Violation(
         'L2',
         `time stands still at ${this.nowMs} ms: ${event.process?.name ?? 'world'} ${event.label}`

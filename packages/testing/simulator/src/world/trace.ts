@@ -1,14 +1,14 @@
 import { createHash, type Hash } from 'node:crypto'
 
 /** Lines kept for the reader of a failure. */
-const linesKept = 200
-const linesPerHash = 2_048
+const LINES_KEPT = 200
+const LINES_PER_HASH = 2_048
 
 /** Everything that happened, as a hash: two runs of one seed must agree on it. */
 export class Trace {
   readonly #hash: Hash = createHash('sha256')
   readonly #onLine: ((line: string) => void) | undefined
-  readonly #times = new Float64Array(linesPerHash)
+  readonly #times = new Float64Array(LINES_PER_HASH)
   #count = 0
   #pending = ''
   #last: string[] = []
@@ -20,17 +20,17 @@ export class Trace {
   add(atMs: number, who: string, what: string): void {
     this.#times[this.#count++] = atMs
     this.#pending += `${who} ${what}\n`
-    if (this.#count === linesPerHash) this.#flush()
+    if (this.#count === LINES_PER_HASH) this.#flush()
     if (who === 'note') {
       this.#last.push(`${atMs.toFixed(3)} ${what}`)
-      if (this.#last.length > 2 * linesKept) this.#last = this.#last.slice(-linesKept)
+      if (this.#last.length > 2 * LINES_KEPT) this.#last = this.#last.slice(-LINES_KEPT)
     }
     this.#onLine?.(`${atMs} ${who} ${what}\n`)
   }
 
   /** What was noted last: faults, boots, outcomes. */
   get notes(): readonly string[] {
-    return this.#last.slice(-linesKept)
+    return this.#last.slice(-LINES_KEPT)
   }
 
   /** Ends the trace. */

@@ -4,7 +4,7 @@ import type { PlannedEvent, SimEvent, SimProcess, WorldTime } from '@gregor/simu
 const { clearTimeout, performance, setImmediate, setTimeout } = globalThis
 
 /** The longest delay of a timer of Node. */
-const timerMsMax = 2 ** 31 - 1
+const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** The time of this host, for brokers that run in a process of others: their timers do not keep it alive. */
 export class HostTime implements WorldTime {
@@ -50,7 +50,7 @@ export class HostTime implements WorldTime {
       setImmediate(() => this.#happen(event))
       return
     }
-    const stepMs = Math.min(delayMs, timerMsMax)
+    const stepMs = Math.min(delayMs, TIMER_MS_MAX)
     const next = (): void => (delayMs > stepMs ? this.#set(event, delayMs - stepMs) : this.#happen(event))
     this.#timers.set(event, setTimeout(next, stepMs).unref())
   }

@@ -14,9 +14,9 @@ import { ErrorCode } from '@gregor/protocol'
 import type { RecordSource } from './source.ts'
 
 /** The shortest interval between two commits while records arrive. */
-const commitIntervalMs = 1000
+const COMMIT_INTERVAL_MS = 1000
 /** How often a member without partitions checks for new ones. */
-const idleMs = 100
+const IDLE_MS = 100
 
 export interface GroupSourceOptions {
   readonly group: string
@@ -67,9 +67,9 @@ export class GroupSource implements RecordSource {
     await this.#member.awake()
     this.#member.check()
     if (this.#member.assignment !== this.#current) await this.#follow(this.#member.assignment)
-    if (this.#session.clock.monotonicMs() - this.#committedAt >= commitIntervalMs) await this.#commit()
+    if (this.#session.clock.monotonicMs() - this.#committedAt >= COMMIT_INTERVAL_MS) await this.#commit()
     if (this.#reader.positions.some(unfinished)) return this.#reader.next(unfinished)
-    await this.#session.pause(idleMs)
+    await this.#session.pause(IDLE_MS)
     return []
   }
 

@@ -1,10 +1,10 @@
-import { decompressedBytesMax, type FetchedRecords, type TopicPartition } from '@gregor/client'
+import { DECOMPRESSED_BYTES_MAX, type FetchedRecords, type TopicPartition } from '@gregor/client'
 import { type KafkaRecord, type SkimmedRecord, visitRecords } from '@gregor/protocol'
 import { PrintBuffer } from '../../format/print-buffer.ts'
 import { type PrintOptions, recordPrinter } from './print-record.ts'
 
 /** About how much is printed at a time; between two writes the command notices a closed pipe (`| head`). */
-const printBytesMax = 64 * 1024
+const PRINT_BYTES_MAX = 64 * 1024
 
 /** Lines that are printed together. */
 export interface PrintedLines {
@@ -49,14 +49,14 @@ function* recordLines(
     records++
     total++
     nextOffset = record.offset + 1
-    if (output.length < printBytesMax) continue
+    if (output.length < PRINT_BYTES_MAX) continue
     yield { bytes: output.take(), records, nextOffset }
     records = 0
   }
   yield { bytes: output.take(), records, nextOffset }
 }
 
-const lineFeed = 0x0a
+const LINE_FEED = 0x0a
 const nothing = Buffer.from('null')
 
 /**
@@ -72,7 +72,7 @@ function* valueLines(
     let end = 0
     let records = 0
     let nextOffset: number | undefined
-    const bytes = visitRecords(fetched, batch, decompressedBytesMax, (record, all) => {
+    const bytes = visitRecords(fetched, batch, DECOMPRESSED_BYTES_MAX, (record, all) => {
       const offset = batch.baseOffset + record.offsetDelta
       if (offset < fromOffset || nextOffset !== undefined) return
       if (records === left || offset >= endOffset) nextOffset = offset
@@ -95,6 +95,6 @@ function moveLine(bytes: Buffer, start: number, { valueStart, valueBytes }: Skim
     bytes.copyWithin(start, valueStart, valueStart + valueBytes)
     end += valueBytes
   }
-  bytes[end] = lineFeed
+  bytes[end] = LINE_FEED
   return end + 1
 }

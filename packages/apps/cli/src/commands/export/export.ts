@@ -9,7 +9,7 @@ import { ungrouped } from '../consume/source.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 
 /** A leader whose bucket fails gives empty answers, and no errors. */
-const stalledMsMax = 60_000
+const STALLED_MS_MAX = 60_000
 
 export interface ExportOptions {
   readonly from?: string
@@ -94,8 +94,8 @@ async function exportRange(
         onProgress(Math.min(fetched.nextOffset, endOffset) - offset)
         offset = fetched.nextOffset
         advancedMs = clock.monotonicMs()
-      } else if (clock.monotonicMs() - advancedMs > stalledMsMax) {
-        const stalled = `${name} has given no records at offset ${offset} for ${duration(stalledMsMax)}`
+      } else if (clock.monotonicMs() - advancedMs > STALLED_MS_MAX) {
+        const stalled = `${name} has given no records at offset ${offset} for ${duration(STALLED_MS_MAX)}`
         throw new CommandError(`${stalled}, so the export is not complete; \`gregor why ${name}\` shows the reason`)
       }
     }

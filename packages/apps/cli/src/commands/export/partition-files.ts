@@ -5,7 +5,7 @@ import type { KafkaRecord } from '@gregor/protocol'
 import { ParquetEncoder } from './parquet-encoder.ts'
 
 /** About what the objects of a record or of a header take in memory. */
-const overheadBytes = 200
+const OVERHEAD_BYTES = 200
 
 export interface Destination {
   readonly fileSystem: FileSystem
@@ -124,7 +124,7 @@ function copyOf({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaR
 
 function weightOf({ key, value, headers }: KafkaRecord): number {
   return [{ key, value }, ...headers].reduce(
-    (bytes, part) => bytes + overheadBytes + (part.key?.length ?? 0) + (part.value?.length ?? 0),
+    (bytes, part) => bytes + OVERHEAD_BYTES + (part.key?.length ?? 0) + (part.value?.length ?? 0),
     0
   )
 }

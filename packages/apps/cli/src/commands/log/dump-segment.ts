@@ -23,7 +23,7 @@ import { recordJson } from '../consume/print-record.ts'
 import type { DumpedFile } from './dumped-file.ts'
 
 /** Larger than any valid batch; larger sizes are shown as damage. */
-const decompressedBytesMax = 1 << 30
+const DECOMPRESSED_BYTES_MAX = 1 << 30
 
 const codecNames = Object.fromEntries(Object.entries(CompressionCodec).map(([name, id]) => [id, name.toLowerCase()]))
 
@@ -125,7 +125,7 @@ function batchAt(
 /** Copied, because the buffer is reused for the next part of the file. */
 function recordsAt(buffer: Buffer, at: number): DumpedRecord[] | null {
   try {
-    return Array.from(recordsOf(buffer, { at, decompressedBytesMax }), (record) => ({
+    return Array.from(recordsOf(buffer, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }), (record) => ({
       ...record,
       key: record.key === null ? null : Buffer.from(record.key),
       value: record.value === null ? null : Buffer.from(record.value),

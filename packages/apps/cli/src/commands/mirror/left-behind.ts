@@ -55,8 +55,8 @@ export function leftBehind(
   ]
 }
 
-const namedMax = 10
+const NAMED_MAX = 10
 
 /** The first of many names. */
 export const some = (names: readonly string[]): string =>
-  names.slice(0, namedMax).join(', ') + (names.length > namedMax ? ` and ${names.length - namedMax} more` : '')
+  names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '')

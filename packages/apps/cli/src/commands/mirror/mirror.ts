@@ -17,9 +17,9 @@ export interface MirrorOptions extends Pick<MirrorSettings, 'kafka' | 'gregor'> 
   readonly create: ((text: string) => Promise<void>) | undefined
 }
 
-const replicasMax = 3
+const REPLICAS_MAX = 3
 /** The default of `max.request.size` in Java's producer. */
-const requestBytesMin = 1 << 20
+const REQUEST_BYTES_MIN = 1 << 20
 
 /** `gregor migrate --live`: prepares MirrorMaker 2, and says how far it is once it has run. It only reads both clusters. */
 export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
@@ -76,8 +76,8 @@ async function fitted(
 ): Promise<Omit<MirrorSettings, 'kafka' | 'gregor'>> {
   const limits = topics.flatMap(({ configs }) => configs.filter(({ name }) => name === 'max.message.bytes'))
   return {
-    replicas: Math.min(replicasMax, (await gregor.brokers()).size),
-    batchBytesMax: limits.reduce((most, { value }) => Math.max(most, Number(value)), requestBytesMin),
+    replicas: Math.min(REPLICAS_MAX, (await gregor.brokers()).size),
+    batchBytesMax: limits.reduce((most, { value }) => Math.max(most, Number(value)), REQUEST_BYTES_MIN),
     excludedConfigs: excludedConfigs(topics)
   }
 }

@@ -31,11 +31,11 @@ const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
 /** A file of up to this size is checked completely before its first record is written. */
 const holdLimits = { bytesMax: 32 << 20, quietMs: 100 }
 /** The absolute limit for a line. */
-const readBytesMax = 512 << 20
+const READ_BYTES_MAX = 512 << 20
 /** Below the default of max.message.bytes. */
-const batchBytesMax = 1_000_000
+const BATCH_BYTES_MAX = 1_000_000
 /** A log recognises so many of a producer's last batches when they are sent again. */
-const inFlightMax = 5
+const IN_FLIGHT_MAX = 5
 
 interface Written {
   readonly partition: number
@@ -58,8 +58,8 @@ export async function produce(session: Session, topic: string, options: ProduceO
   const messageBytesMax = await messageBytesMaxOf(session, topic)
   const queues = new PartitionQueues({
     write: async (partition, batch) => note(written, partition, batch.count, await writer.write(partition, batch)),
-    batchBytesMax: Math.min(batchBytesMax, messageBytesMax),
-    inFlightMax: options.acks === 'all' ? inFlightMax : 1
+    batchBytesMax: Math.min(BATCH_BYTES_MAX, messageBytesMax),
+    inFlightMax: options.acks === 'all' ? IN_FLIGHT_MAX : 1
   })
   try {
     // Reports a failure at once, not at the next line.
@@ -139,13 +139,13 @@ async function* queued(session: Session, writing: Writing): AsyncGenerator<Block
  * of a JSON line or of a compressed record is known only when it is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
-  return options.lines === 'json' || options.compression !== 'none' ? readBytesMax : messageBytesMax
+  return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax
 }
 
 async function messageBytesMaxOf({ cluster }: Session, topic: string): Promise<number> {
   const resource = { kind: 'topic', name: topic } as const
   const configs = await ifAllowed(configsOf(cluster, [resource], ['max.message.bytes']))
-  return Number(configs?.get(resourceText(resource))?.[0]?.value ?? readBytesMax)
+  return Number(configs?.get(resourceText(resource))?.[0]?.value ?? READ_BYTES_MAX)
 }
 
 function checkPartition(topic: string, partition: number | undefined, partitions: number): void {

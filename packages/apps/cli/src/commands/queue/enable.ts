@@ -4,7 +4,7 @@ import { checked } from '@gregor/client'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 
 /** How long the controller may take. */
-const updateMs = 15_000
+const UPDATE_MS = 15_000
 
 /** `gregor queue enable`. The controller refuses while a node runs a version without share groups. */
 export async function enableQueues({ cluster }: Session, { dryRun }: { readonly dryRun?: boolean }): Promise<Report> {
@@ -17,11 +17,11 @@ export async function enableQueues({ cluster }: Session, { dryRun }: { readonly 
   const answer = await connection.request(
     UpdateFeaturesApi,
     {
-      timeoutMs: updateMs,
+      timeoutMs: UPDATE_MS,
       featureUpdates: [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }],
       validateOnly: dryRun === true
     },
-    { min: 1, extraMs: updateMs }
+    { min: 1, extraMs: UPDATE_MS }
   )
   for (const { errorCode, errorMessage } of [answer, ...answer.results])
     checked(errorCode, 'share groups cannot be turned on', errorMessage)

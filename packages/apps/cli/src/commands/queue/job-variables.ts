@@ -3,7 +3,7 @@ import type { Delivery } from '@gregor/client'
 import { headersJson } from '../consume/print-record.ts'
 
 /** Systems limit the size of an environment, and no record may keep a command from starting. */
-const bytesMax = 32 << 10
+const BYTES_MAX = 32 << 10
 
 /** A worker that runs inside a job must not hand on the variables of that job. */
 export const isJobVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
@@ -24,13 +24,13 @@ export function jobVariables(group: string, delivery: Delivery): Record<string, 
 }
 
 function keyVariables({ key }: Delivery): Record<string, string> {
-  if (key === null || key.length > bytesMax) return {}
+  if (key === null || key.length > BYTES_MAX) return {}
   return isText(key) ? { GREGOR_KEY: key.toString() } : { GREGOR_KEY_BASE64: key.toString('base64') }
 }
 
 function headerVariables({ headers }: Delivery): Record<string, string> {
   const all = JSON.stringify(headersJson(headers))
-  if (Buffer.byteLength(all) > bytesMax) return {}
+  if (Buffer.byteLength(all) > BYTES_MAX) return {}
   const variables: Record<string, string> = { GREGOR_HEADERS: all }
   for (const { key, value } of headers)
     if (value !== null && isText(value))

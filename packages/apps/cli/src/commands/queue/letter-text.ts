@@ -11,7 +11,7 @@ export interface OpenedLetter {
   readonly job: FoundJob | undefined
 }
 
-const charactersMax = 50
+const CHARACTERS_MAX = 50
 
 /** `noteOf` adds a column. */
 export function lettersTable<Opened extends OpenedLetter>(
@@ -30,8 +30,8 @@ export function lettersTable<Opened extends OpenedLetter>(
 function excerpt(bytes: Buffer | null): string | null {
   if (bytes === null) return null
   if (!isUtf8(bytes)) return `(${sizeText(bytes.length)}, not text)`
-  const characters = Array.from(bytes.toString('utf8', 0, 4 * (charactersMax + 1)))
-  return characters.slice(0, charactersMax).join('') + (characters.length > charactersMax ? '…' : '')
+  const characters = Array.from(bytes.toString('utf8', 0, 4 * (CHARACTERS_MAX + 1)))
+  return characters.slice(0, CHARACTERS_MAX).join('') + (characters.length > CHARACTERS_MAX ? '…' : '')
 }
 
 /** `record` has the form that `gregor queue send --lines json` takes. */

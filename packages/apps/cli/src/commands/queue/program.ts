@@ -21,12 +21,12 @@ export interface Program {
 }
 
 /** EX_DATAERR of sysexits.h: the input is wrong. Programs that crash end with other statuses. */
-const rejectStatus = 65
+const REJECT_STATUS = 65
 
 export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
   if (ending.kind !== 'exit') return 'release'
   if (ending.status === 0) return 'accept'
-  return ending.status === rejectStatus ? 'reject' : 'release'
+  return ending.status === REJECT_STATUS ? 'reject' : 'release'
 }
 
 /** Shells and `env` end with these statuses when they cannot run a program. */

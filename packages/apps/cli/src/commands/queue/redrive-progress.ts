@@ -16,7 +16,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
 
 /** The start offset of a share group that has none. */
-const noOffset = -1
+const NO_OFFSET = -1
 
 /**
  * Sending jobs and marking their letters are two steps, and a transaction would not join them: share groups read aborted records by
@@ -56,7 +56,7 @@ export class RedriveProgress {
 
   /** To be called when the letters of all jobs that were sent, by any run, are marked. */
   async finish(): Promise<void> {
-    const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: noOffset }))
+    const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#mailbox.save(cleared)
   }
 

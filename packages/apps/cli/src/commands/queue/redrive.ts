@@ -39,7 +39,7 @@ interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> 
 
 /** So many letters are sent before they are marked. */
 const lotMax = { letters: 500, bytes: 8 << 20 }
-const shownMax = 20
+const SHOWN_MAX = 20
 
 /** `gregor queue redrive GROUP`. */
 export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
@@ -196,7 +196,7 @@ function add(sums: Sums, lot: readonly Planned[]): void {
   for (const one of lot) {
     sums[one.skipped ?? 'sent']++
     if (one.skipped === undefined) sums.topics.add(one.letter.source.topic)
-    if (sums.shown.length < shownMax) sums.shown.push(one)
+    if (sums.shown.length < SHOWN_MAX) sums.shown.push(one)
   }
 }
 

@@ -4,9 +4,9 @@ import { BatchSender, partitionText, type Producer, RefusedError, type TopicPart
 import { BatchBuilder, CompressionCodec, ErrorCode, type NewRecord, prepareZstd } from '@gregor/protocol'
 
 /** Below the default of max.message.bytes. A batch that a topic refuses is split. */
-const batchBytesMax = 1_000_000
+const BATCH_BYTES_MAX = 1_000_000
 /** How long a partition may be without an available leader. */
-const retryMs = 30_000
+const RETRY_MS = 30_000
 /** A job that is too large as it is was compressed by its producer. */
 const compressions = [CompressionCodec.ZSTD, CompressionCodec.GZIP]
 
@@ -49,7 +49,7 @@ export class Resender {
   async #write<One extends Outgoing>(batch: readonly One[], refused: Map<One, string>): Promise<void> {
     const first = batch[0]!
     // Far beyond the limit, a broker closes the connection instead of refusing the batch.
-    const plain = bytesOf(first) <= 8 * batchBytesMax ? [CompressionCodec.NONE] : []
+    const plain = bytesOf(first) <= 8 * BATCH_BYTES_MAX ? [CompressionCodec.NONE] : []
     let why = ''
     for (const compression of batch.length > 1 ? plain : [...plain, ...compressions]) {
       try {
@@ -66,7 +66,8 @@ export class Resender {
 
   async #append(batch: readonly Outgoing[], compression: CompressionCodec): Promise<void> {
     const place = batch[0]!
-    const sender = this.#senders.get(place.topic) ?? new BatchSender(this.#session, place.topic, { acks: -1, retryMs })
+    const sender =
+      this.#senders.get(place.topic) ?? new BatchSender(this.#session, place.topic, { acks: -1, retryMs: RETRY_MS })
     this.#senders.set(place.topic, sender)
     const producer = await (this.#producer ??= sender.newProducer())
     const baseSequence = this.#sequences.get(partitionText(place)) ?? 0
@@ -88,7 +89,7 @@ function batchesOf<One extends Outgoing>(all: readonly One[]): One[][] {
   let bytes = Infinity
   for (const one of all) {
     bytes += bytesOf(one)
-    if (bytes > batchBytesMax) {
+    if (bytes > BATCH_BYTES_MAX) {
       batches.push([])
       bytes = bytesOf(one)
     }

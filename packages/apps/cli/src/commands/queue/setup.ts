@@ -34,7 +34,7 @@ export interface SetupOptions extends QueueChoices {
 type Step = (dryRun: boolean) => Promise<string>
 
 /** A dead letter has the headers of its record, and some more. */
-const letterOverheadBytes = 16 << 10
+const LETTER_OVERHEAD_BYTES = 16 << 10
 
 /** `gregor queue setup TOPIC`. It checks all steps before it takes the first, and a second run changes nothing. */
 export async function setUpQueue(session: Session, topics: readonly string[], options: SetupOptions): Promise<Report> {
@@ -143,7 +143,7 @@ async function roomForCopies({ cluster }: Session, topics: readonly string[]): P
     limits.push(Number((await settingsOf(cluster, { kind: 'topic', name })).get('max.message.bytes')?.value ?? 0))
   }
   if (limits.length === 0) return {}
-  return { 'max.message.bytes': String(Math.min(Math.max(...limits) + letterOverheadBytes, 2 ** 31 - 1)) }
+  return { 'max.message.bytes': String(Math.min(Math.max(...limits) + LETTER_OVERHEAD_BYTES, 2 ** 31 - 1)) }
 }
 
 function configStep(session: Session, group: string, changed: Readonly<Record<string, string>>): Step | undefined {

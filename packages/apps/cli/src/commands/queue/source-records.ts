@@ -12,9 +12,9 @@ import {
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 
 /** Records that died together are often neighbours. */
-const readBytes = 64 << 10
+const READ_BYTES = 64 << 10
 /** The number of partitions of which the last read is kept. */
-const keptMax = 64
+const KEPT_MAX = 64
 
 interface Stretch {
   readonly fromOffset: number
@@ -47,7 +47,7 @@ export class SourceRecords {
     let stretch = this.#stretches.get(name)
     if (stretch === undefined || offset < stretch.fromOffset || offset >= stretch.nextOffset) {
       stretch = await patiently(this.#session, () => this.#read(position))
-      if (this.#stretches.size >= keptMax) this.#stretches.clear()
+      if (this.#stretches.size >= KEPT_MAX) this.#stretches.clear()
       this.#stretches.set(name, stretch)
     }
     return stretch.records.get(offset)
@@ -58,7 +58,7 @@ export class SourceRecords {
     const name = partitionText(position)
     const leader = (await leadersOf(cluster, [position])).get(name)
     if (leader === undefined) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
-    const [fetched] = await fetchRecords(await cluster.broker(leader), [position], { waitMs: 0, bytesMax: readBytes })
+    const [fetched] = await fetchRecords(await cluster.broker(leader), [position], { waitMs: 0, bytesMax: READ_BYTES })
     const {
       errorCode = ErrorCode.UNKNOWN_SERVER_ERROR,
       records = [],

@@ -40,9 +40,9 @@ type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
 
 const results = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
 /** How often a worker without jobs looks whether it is to end. */
-const lookMs = 500
+const LOOK_MS = 500
 /** A lock is renewed this often within its duration, so that one renewal may come late. */
-const renewalsPerLock = 3
+const RENEWALS_PER_LOCK = 3
 
 /** Takes as many jobs as it can run at once, keeps their locks while they run, and acknowledges each when it has ended. */
 export class Worker {
@@ -93,7 +93,7 @@ export class Worker {
         await new Promise<void>((resolve) => (this.#onJobEnd = resolve))
         continue
       }
-      const deliveries = await take({ recordsMax, waitMs: Math.min(lookMs, untilIdle), signal })
+      const deliveries = await take({ recordsMax, waitMs: Math.min(LOOK_MS, untilIdle), signal })
       // Even after a stop: they have used up a try.
       for (const delivery of deliveries) this.#start(delivery)
       if (this.#running.size === 0 && (await this.#isFinished())) return
@@ -156,7 +156,7 @@ export class Worker {
   async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
     const { pause, remark } = this.#session
     for (let { lockMs } = delivery; ;) {
-      await pause(lockMs / renewalsPerLock, ended)
+      await pause(lockMs / RENEWALS_PER_LOCK, ended)
       if (ended.aborted) return
       const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
       if (outcome.status === 'done') ({ lockMs } = outcome)

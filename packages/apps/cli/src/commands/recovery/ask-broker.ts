@@ -9,7 +9,7 @@ export interface RecoveryFlags {
 }
 
 /** The broker may list millions of objects. */
-const workMs = 3_600_000
+const WORK_MS = 3_600_000
 const MISDIRECTED = 421
 
 export function queryOf({ dryRun, acceptLoss }: RecoveryFlags, topics: readonly string[]): URLSearchParams {
@@ -31,7 +31,7 @@ export async function askBroker<Answer>(
   const url = `${path}?${query.toString()}`
   let failure = 'no broker tells its admin.port'
   for await (const server of admin === undefined ? adminServers(session) : [admin]) {
-    const asked = method === 'GET' ? session.httpGetAsUser!(server, url) : session.httpPostAsUser!(server, url, workMs)
+    const asked = method === 'GET' ? session.httpGetAsUser!(server, url) : session.httpPostAsUser!(server, url, WORK_MS)
     const answer = await asked.catch((error: unknown) => {
       if (!(error instanceof CommandError)) throw error
       failure = error.message

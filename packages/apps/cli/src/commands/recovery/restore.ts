@@ -12,7 +12,7 @@ export interface RestoreFlags extends RecoveryFlags {
 }
 
 /** Who waits for longer wonders why. */
-const patienceMs = 3000
+const PATIENCE_MS = 3000
 
 /** `gregor restore --from BUCKET [TOPIC...]` */
 export async function restore(session: Session, topics: readonly string[], flags: RestoreFlags): Promise<Report> {
@@ -33,7 +33,7 @@ export async function restore(session: Session, topics: readonly string[], flags
 }
 
 async function explainWait({ pause, remark }: Session, flags: RestoreFlags, answered: AbortSignal): Promise<void> {
-  await pause(patienceMs, answered)
+  await pause(PATIENCE_MS, answered)
   if (answered.aborted) return
   const watches =
     flags.dryRun || flags.force ? '' : ' It watches for up to 70 seconds whether the former cluster still writes there.'

@@ -14,7 +14,7 @@ import {
 import { type Address, partitionText } from '@gregor/client'
 
 /** Of so many partitions the first record that is not done is explained. */
-const explainedMax = 3
+const EXPLAINED_MAX = 3
 
 /** `gregor why [TOPIC-PARTITION] --group GROUP`. */
 export async function explainQueue(
@@ -62,7 +62,7 @@ function queueLines(facts: QueueFacts, reportAt: ReadonlyMap<string, LeaderRepor
   return [
     head,
     table(heads, rows),
-    ...oldest.slice(0, explainedMax).map(oldestText),
+    ...oldest.slice(0, EXPLAINED_MAX).map(oldestText),
     ...(skips
       ? [
           'The group has share.auto.offset.reset=latest: it skips records that were written before its first worker came.'

@@ -14,7 +14,7 @@ interface Surroundings extends Omit<Wiring, 'http'> {
   readonly tls: NodeTls
 }
 
-const streamsMax = 200
+const STREAMS_MAX = 200
 
 /** Connects the table of routes to a node. */
 export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Surroundings): Promise<OpenHttp> {
@@ -29,7 +29,7 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     ...parts,
     node: { ...parts.node, version, connectionsMax, recordsIn: () => wiring.recorder().recordsIn },
     listeners: await Promise.all(listeners),
-    streamsMax: Math.min(streamsMax, Math.floor(connectionsMax / 2)),
+    streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // A broker that only serves Kafka requests for others needs none of them.
     loadRoutes: async () => {
       const { routeTable } = await import('../route-table.ts')

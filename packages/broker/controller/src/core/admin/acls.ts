@@ -24,7 +24,7 @@ import type {
   DeleteAclsResponseInput
 } from '@gregor/protocol/messages/delete-acls'
 import { raiseFeature } from '../feature-levels.ts'
-import { type Outcome, requestRecordsMax } from '../outcome.ts'
+import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
 /** The result of one ACL or filter. */
@@ -35,7 +35,7 @@ interface AclResult {
 
 const done: AclResult = { errorCode: ErrorCode.NONE, errorMessage: null }
 const invalid = (errorMessage: string): AclResult => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
-const tooMany = invalid(`One request changes at most ${requestRecordsMax} ACLs`)
+const tooMany = invalid(`One request changes at most ${REQUEST_RECORDS_MAX} ACLs`)
 
 /** CreateAcls (30): the valid ones take effect together. One that exists already is no error. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponseInput> {
@@ -54,7 +54,7 @@ export function createAcls(state: ControllerState, { creations }: CreateAclsRequ
     if (!state.image.acls.has(text)) added.set(text, acl)
     return done
   })
-  if (added.size > requestRecordsMax) return { records: [], response: { results: creations.map(() => tooMany) } }
+  if (added.size > REQUEST_RECORDS_MAX) return { records: [], response: { results: creations.map(() => tooMany) } }
   const aclRecords = Array.from(added.values(), (acl): MetadataRecord => ({ type: 'acl', acl }))
   return { records: [...featureRecords, ...aclRecords], response: { results } }
 }
@@ -72,7 +72,7 @@ export function deleteAcls(
     for (const acl of matching) removed.add(acl)
     return { ...done, matchingAcls: matching.map(removedAcl) }
   })
-  if (removed.size > requestRecordsMax) {
+  if (removed.size > REQUEST_RECORDS_MAX) {
     return { records: [], response: { filterResults: filters.map(() => ({ ...tooMany, matchingAcls: [] })) } }
   }
   return {

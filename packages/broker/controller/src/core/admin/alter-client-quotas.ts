@@ -15,7 +15,7 @@ import type {
   AlterClientQuotasResponseInput,
   OpData
 } from '@gregor/protocol/messages/alter-client-quotas'
-import { type Outcome, requestRecordsMax } from '../outcome.ts'
+import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { repeated } from './create-topics.ts'
 
@@ -45,7 +45,7 @@ const rangesOf: ReadonlyMap<string, ReadonlyMap<string, Range>> = new Map<QuotaE
 ])
 
 /** Kafka's tolerance for whole numbers, which arrive as fractions. */
-const fractionMax = 1e-6
+const FRACTION_MAX = 1e-6
 
 /** AlterClientQuotas (49): sets and removes quotas, all that the request has for an entity or none (KIP-546). */
 export function alterClientQuotas(
@@ -68,8 +68,8 @@ export function alterClientQuotas(
     records.push(...changesOf(known, ops))
     return { entity, errorCode: ErrorCode.NONE, errorMessage: null }
   })
-  if (records.length > requestRecordsMax) {
-    const errorMessage = `One request changes at most ${requestRecordsMax} quotas`
+  if (records.length > REQUEST_RECORDS_MAX) {
+    const errorMessage = `One request changes at most ${REQUEST_RECORDS_MAX} quotas`
     const refused = entries.map(({ entity }) => ({ entity, errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
     return { records: [], response: { entries: refused } }
   }
@@ -100,7 +100,7 @@ function changesProblem(entity: QuotaEntity, ops: readonly OpData[]): string | u
     if (remove) continue
     if (!(value > 0)) return `Quota ${key} must be greater than 0`
     if (value > range.max) return `Proposed value for ${key} is too large for a ${range.type}.`
-    if (range.whole && value % 1 > fractionMax) return `${key} cannot be a fractional value.`
+    if (range.whole && value % 1 > FRACTION_MAX) return `${key} cannot be a fractional value.`
   }
   return undefined
 }

@@ -12,7 +12,7 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponseInput
 } from '@gregor/protocol/messages/incremental-alter-configs'
-import { type Operation, refusal, type Refusal, requestRecordsMax } from '../outcome.ts'
+import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
 import { type Altering, checkingDrains } from '../balance/drain-check.ts'
@@ -118,5 +118,5 @@ function replacing(configs: readonly ReplacingConfig[], { keyOf }: ResourceKind)
 }
 
 function tooMany(): Refusal {
-  return refusal(ErrorCode.POLICY_VIOLATION, `One request changes at most ${requestRecordsMax} configs`)
+  return refusal(ErrorCode.POLICY_VIOLATION, `One request changes at most ${REQUEST_RECORDS_MAX} configs`)
 }

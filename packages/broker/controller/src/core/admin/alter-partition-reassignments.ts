@@ -13,7 +13,7 @@ import type {
   ReassignablePartitionResponseInput
 } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { raiseFeature } from '../feature-levels.ts'
-import { movePartition, movesLevel } from '../move-partition.ts'
+import { movePartition, MOVES_LEVEL } from '../move-partition.ts'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import { canLead, type ControllerState } from '../state.ts'
@@ -129,7 +129,7 @@ function targetProblem(
 function move(state: ControllerState, partition: PartitionImage, reassignment: Reassignment, rules: TopicRules): Moved {
   const records = movePartition(state, { partition, reassignment, isr: partition.isr, rules })
   const begins = records.some((record) => record.type === 'reassignment' && record.reassignment !== undefined)
-  const raised = begins ? raiseFeature(state, gregorVersion, movesLevel) : []
+  const raised = begins ? raiseFeature(state, gregorVersion, MOVES_LEVEL) : []
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])

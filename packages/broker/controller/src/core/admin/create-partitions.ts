@@ -7,7 +7,7 @@ import type {
   CreatePartitionsTopic,
   CreatePartitionsTopicResultInput
 } from '@gregor/protocol/messages/create-partitions'
-import { type Operation, refusal, type Refusal, requestRecordsMax } from '../outcome.ts'
+import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { repeated } from './create-topics.ts'
@@ -70,7 +70,7 @@ function countProblem(topic: TopicImage, requested: CreatePartitionsTopic, conte
     return refusal(ErrorCode.INVALID_PARTITIONS, message)
   }
   if (requested.count - have <= context.recordsLeft) return undefined
-  return refusal(ErrorCode.INVALID_PARTITIONS, `One request creates at most ${requestRecordsMax} partitions`)
+  return refusal(ErrorCode.INVALID_PARTITIONS, `One request creates at most ${REQUEST_RECORDS_MAX} partitions`)
 }
 
 /** The first partition may be moving, and has more replicas meanwhile. */

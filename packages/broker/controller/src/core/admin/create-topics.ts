@@ -24,7 +24,7 @@ import type {
   CreateTopicsRequest,
   CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
-import { type Operation, refusal, type Refusal, requestRecordsMax } from '../outcome.ts'
+import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { tierOfTopic } from '../tier/tier-configs.ts'
@@ -254,7 +254,10 @@ function failure({ name }: CreatableTopic, { code, message }: Refusal): Creatabl
 }
 
 function tooMany(): Refusal {
-  return refusal(ErrorCode.POLICY_VIOLATION, `One request creates at most ${requestRecordsMax} partitions and configs`)
+  return refusal(
+    ErrorCode.POLICY_VIOLATION,
+    `One request creates at most ${REQUEST_RECORDS_MAX} partitions and configs`
+  )
 }
 
 /** Names that occur more than once. */

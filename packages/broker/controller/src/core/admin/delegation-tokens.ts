@@ -25,7 +25,7 @@ import type {
 import type { Operation, Outcome, RequestOrigin } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
-const never = -1
+const NEVER = -1
 
 /** The first version whose response names who asked for the token. */
 const REQUESTER_VERSION = 3
@@ -131,9 +131,9 @@ function expireAt(token: DelegationToken, atMs: number): Outcome<ExpiryResponse>
 }
 
 const nothing = {
-  issueTimestampMs: never,
-  expiryTimestampMs: never,
-  maxTimestampMs: never,
+  issueTimestampMs: NEVER,
+  expiryTimestampMs: NEVER,
+  maxTimestampMs: NEVER,
   tokenId: '',
   hmac: Buffer.alloc(0)
 }

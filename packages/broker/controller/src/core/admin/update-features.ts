@@ -16,7 +16,7 @@ import type {
 import { whatHinders, whyLevelIsFinal } from '../feature-levels.ts'
 import type { Outcome } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
-import { tierLevel, whatNeedsTier } from '../tier/tier-configs.ts'
+import { TIER_LEVEL, whatNeedsTier } from '../tier/tier-configs.ts'
 
 /** Kafka's FeatureUpdate.UpgradeType codes. */
 const UpgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
@@ -91,7 +91,7 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
     return 'Partitions are moving to other brokers, which that version cannot do. Wait for their end, or cancel the moves.'
   }
-  const needed = feature === gregorVersion && level < tierLevel ? whatNeedsTier(state) : undefined
+  const needed = feature === gregorVersion && level < TIER_LEVEL ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
     return 'There are ACLs for address ranges, which that version would not apply. Remove them first.'

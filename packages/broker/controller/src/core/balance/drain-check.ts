@@ -13,7 +13,7 @@ type DrainRefusals = ReadonlyMap<string, Refusal>
 export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'responses'>>>
 
 /** Steps of a check in one turn of the event loop; each takes less than a millisecond. */
-const stepsPerTurn = 5
+const STEPS_PER_TURN = 5
 
 /**
  * Checks first whether all replicas of brokers that are to be drained have a place elsewhere: else a drain would stop half-way. With
@@ -30,7 +30,7 @@ export function checkingDrains(request: AlterConfigsRequest, alter: (refused: Dr
   return (first, context) => {
     const check = checkAll(first, context, { names: brokers.map(({ resourceName }) => resourceName), refused })
     const next: Altering = (state, now) => {
-      for (let steps = 0; steps < stepsPerTurn; steps++) {
+      for (let steps = 0; steps < STEPS_PER_TURN; steps++) {
         if (check.next().done === true) return alter(refused)(state, now)
       }
       return { records: [], response: { responses: [] }, rest: next }
@@ -62,11 +62,11 @@ function* checkAll(
   }
 }
 
-const examplesMax = 3
+const EXAMPLES_MAX = 3
 
 function explain(broker: string, left: readonly Unplaceable[]): string {
-  const examples = left.slice(0, examplesMax).map(explainUnplaceable).join('; ')
-  const more = left.length > examplesMax ? `; and ${left.length - examplesMax} more` : ''
+  const examples = left.slice(0, EXAMPLES_MAX).map(explainUnplaceable).join('; ')
+  const more = left.length > EXAMPLES_MAX ? `; and ${left.length - EXAMPLES_MAX} more` : ''
   const kinds = new Set(left.map(({ reason }) => reason.kind))
   const advice = [
     kinds.has('brokers') && 'start another broker, or lower the number of replicas of these topics',

@@ -11,10 +11,10 @@ export interface Copy {
 export const copiedBy = ({ partition }: Move): number => partition.copyBytes ?? partition.bytes
 
 /** How many copies a broker sends, or receives, at a time. */
-const copiesMax = 2
+const COPIES_MAX = 2
 /** Many small partitions may move at a time, as long as they are no more than this together. */
-const smallBytesMax = 16 * 1024 * 1024
-const smallCopiesMax = 20
+const SMALL_BYTES_MAX = 16 * 1024 * 1024
+const SMALL_COPIES_MAX = 20
 
 /** The planned moves that may begin while others run, so that clients of no broker suffer. */
 export function nextMoves(
@@ -44,7 +44,7 @@ export function stillApplies(
 }
 
 function hasRoom(copies: readonly Copy[], { bytes }: Copy): boolean {
-  if (copies.length < copiesMax) return true
+  if (copies.length < COPIES_MAX) return true
   const together = copies.reduce((sum, copy) => sum + copy.bytes, bytes)
-  return together <= smallBytesMax && copies.length < smallCopiesMax
+  return together <= SMALL_BYTES_MAX && copies.length < SMALL_COPIES_MAX
 }

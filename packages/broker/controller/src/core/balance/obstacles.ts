@@ -2,15 +2,15 @@ import type { BrokerId } from '@gregor/base'
 import { addingReplicas, gregorVersion, type InSlices, type PartitionImage } from '@gregor/metadata'
 import { isDraining } from '../draining.ts'
 import { raiseFeature } from '../feature-levels.ts'
-import { movesLevel } from '../move-partition.ts'
+import { MOVES_LEVEL } from '../move-partition.ts'
 import type { ControllerState } from '../state.ts'
 import { minIsrOf, topicRules } from '../topic-rules.ts'
 import { type ControllerTimes, silentMs } from './balance-cluster.ts'
 
 /** After a broker has started, its caches are cold and its followers catch up. */
-const quietMs = 60_000
+const QUIET_MS = 60_000
 
-const partitionsPerSlice = 256
+const PARTITIONS_PER_SLICE = 256
 
 /** The topic in which Cruise Control collects its metrics: it balances the cluster then. */
 const cruiseControlTopic = '__CruiseControlMetrics'
@@ -25,7 +25,7 @@ export function* balanceObstacle(state: ControllerState, nowMs: number): InSlice
     if (isDraining(image, id)) continue
     if (fenced) return `broker ${id} is down`
     const openedMs = state.sessions.get(id)?.openedMs ?? nowMs
-    if (nowMs - openedMs < quietMs) return `broker ${id} has started less than a minute ago, or the controller has`
+    if (nowMs - openedMs < QUIET_MS) return `broker ${id} has started less than a minute ago, or the controller has`
   }
   const short = yield* underMinIsr(state)
   return short === undefined ? undefined : `${short} has too few replicas in sync`
@@ -37,7 +37,7 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   for (const { name, partitions } of image.topics.values()) {
     const topic = rules(name)
     for (const partition of partitions) {
-      if (++looked % partitionsPerSlice === 0) yield
+      if (++looked % PARTITIONS_PER_SLICE === 0) yield
       if (partition.isr.length < minIsrOf(image, partition, topic)) return `${name}-${partition.partition}`
     }
   }
@@ -46,19 +46,19 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
 
 /** Why no partition can move at all, in words: a node runs an earlier version, which could not end a move. */
 export function movesHindrance(state: ControllerState): string | undefined {
-  const raised = raiseFeature(state, gregorVersion, movesLevel)
+  const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
 }
 
 /** A broker that is down for this long gets no new replicas. */
-const patienceMs = 60_000
+const PATIENCE_MS = 60_000
 
 /** Partitions that wait for a new replica on a broker that is down, or that is to leave by now. */
 export function lostMoves(state: ControllerState, times: ControllerTimes): readonly PartitionImage[] {
   const { image } = state
   const isLost = (id: BrokerId): boolean => {
     const isDown = image.brokers.get(id)?.fenced !== false
-    return isDraining(image, id) || (isDown && silentMs(state, id, times) > patienceMs)
+    return isDraining(image, id) || (isDown && silentMs(state, id, times) > PATIENCE_MS)
   }
   return Array.from(image.reassignments, ([topicId, moving]) =>
     Array.from(moving, ([index, reassignment]) =>

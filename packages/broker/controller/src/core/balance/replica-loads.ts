@@ -17,7 +17,7 @@ export interface Volumes {
 }
 
 /** Over about how long the rate of writes is averaged. */
-const averageMs = 3_600_000
+const AVERAGE_MS = 3_600_000
 
 interface PartitionLoad {
   bytes: number
@@ -73,7 +73,7 @@ export class ReplicaLoads {
     const passedMs = now.atMs - before.atMs
     if (passedMs > 0 && now.bytes >= before.bytes) {
       const rate = ((now.bytes - before.bytes) * 1000) / passedMs
-      const weight = before.rate === undefined ? 1 : 1 - Math.exp(-passedMs / averageMs)
+      const weight = before.rate === undefined ? 1 : 1 - Math.exp(-passedMs / AVERAGE_MS)
       before.rate = (before.rate ?? 0) * (1 - weight) + rate * weight
     }
     before.bytes = now.bytes

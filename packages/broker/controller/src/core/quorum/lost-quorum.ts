@@ -7,14 +7,14 @@ export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
 /** A recovery raises the term by at least this much, which elections never do. */
-export const termsSkippedByRecovery = 1_000_000
+export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**
  * Whether a member has learned the term of a recovered quorum, but still has a log from before the recovery. Two such members could
  * otherwise elect each other in a higher term, and depose the recovered voter.
  */
 export function predatesRecovery(term: number, appliedTerm: number): boolean {
-  return term - appliedTerm > termsSkippedByRecovery / 2
+  return term - appliedTerm > TERMS_SKIPPED_BY_RECOVERY / 2
 }
 
 export const isMajority = (count: number, voters: number): boolean => 2 * count > voters

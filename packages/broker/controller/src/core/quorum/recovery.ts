@@ -14,7 +14,7 @@ import {
 import { type Entry, type Snapshot, votersOnly } from 'raft-ts'
 import { topicRules } from '../topic-rules.ts'
 import type { LogPosition } from './bootstrap.ts'
-import { termsSkippedByRecovery } from './lost-quorum.ts'
+import { TERMS_SKIPPED_BY_RECOVERY } from './lost-quorum.ts'
 
 /** The metadata as one node has it. */
 export interface MetadataCopy extends LogPosition {
@@ -26,7 +26,12 @@ export interface MetadataCopy extends LogPosition {
  * The lost voters may have handed out numbers that no surviving copy knows, so the recovered metadata continues far above its own.
  * Epochs have 31 bits, which is enough for 2,000 recoveries.
  */
-const skipped = { epochs: 1_000_000, terms: termsSkippedByRecovery, entries: 1_000_000_000, producerIds: 1_000_000_000 }
+const skipped = {
+  epochs: 1_000_000,
+  terms: TERMS_SKIPPED_BY_RECOVERY,
+  entries: 1_000_000_000,
+  producerIds: 1_000_000_000
+}
 /** Terms are seconds since 2020, because DescribeQuorum reports them in 31 bits. */
 const termZeroMs = Date.UTC(2020, 0)
 

@@ -5,24 +5,24 @@ import type { ConfigRecord, MetadataImage } from '@gregor/metadata'
  * A voter whose broker is unregistered leaves a vacancy, which a node with the controller role fills. Vacancies are stored as configs
  * of a resource type that earlier versions keep without reading it; the keys are the ids of the removed voters.
  */
-const resourceType = 1_022
+const RESOURCE_TYPE = 1_022
 
 type Image = Pick<MetadataImage, 'configOverrides' | 'quorumMembers'>
 
 function record(nodeId: BrokerId, value: string | undefined): ConfigRecord {
-  return { type: 'config', resourceType, resourceName: '', key: String(nodeId), value }
+  return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: '', key: String(nodeId), value }
 }
 
 const isVoter = (image: Image, nodeId: BrokerId): boolean => image.quorumMembers.get(nodeId)?.voter === true
 
 /** Whether this voter's broker was unregistered, and no node has replaced it yet. */
 export function leavesVacancy(image: Image, nodeId: BrokerId): boolean {
-  return image.configOverrides(resourceType, '').has(String(nodeId))
+  return image.configOverrides(RESOURCE_TYPE, '').has(String(nodeId))
 }
 
 /** The removed voters that no node has replaced yet. */
 export function vacancies(image: Image): BrokerId[] {
-  const ids = Array.from(image.configOverrides(resourceType, '').keys(), (key) => BrokerId(Number(key)))
+  const ids = Array.from(image.configOverrides(RESOURCE_TYPE, '').keys(), (key) => BrokerId(Number(key)))
   return ids.filter((id) => !isVoter(image, id))
 }
 

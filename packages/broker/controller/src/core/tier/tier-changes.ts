@@ -24,7 +24,7 @@ import { raiseFeature } from '../feature-levels.ts'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { defaultSources } from '../topic-rules.ts'
-import { type Consequences, tierLevel, tierOfTopic, unawarePartition } from './tier-configs.ts'
+import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './tier-configs.ts'
 
 const refused = (message: string): Consequences => err(refusal(ErrorCode.INVALID_REQUEST, message))
 
@@ -86,7 +86,7 @@ function empty({ image, config }: ControllerState, topicId: TopicId, { wallMs }:
 
 function keep(state: ControllerState, topicId: TopicId, kept: KeptTopic): Consequences {
   if (state.image.topics.has(topicId) || leftoverOf(state.image, topicId) !== undefined) return ok([])
-  const raised = raiseFeature(state, gregorVersion, tierLevel)
+  const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   return 'code' in raised ? err(raised) : ok([...raised, leftoverRecord(topicId, kept)])
 }
 

@@ -27,7 +27,7 @@ type Configs = ReadonlyMap<string, string>
 export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
 /** Of `gregor.version`. An earlier broker would delete local segments that are not uploaded, and miss what is. */
-export const tierLevel = 3
+export const TIER_LEVEL = 3
 
 const invalid = (message: string): Consequences => err(refusal(ErrorCode.INVALID_CONFIG, message))
 
@@ -58,7 +58,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
       `${name}-${unaware} has no leader, and its replicas may not know that their objects are deleted. Set remote.storage.enable=true when it has one`
     )
   }
-  const raised = raiseFeature(state, gregorVersion, tierLevel)
+  const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
   // An upload that arrives late is one of the topic's objects again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
@@ -108,7 +108,7 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
   return ok([])
 }
 
-/** Why `gregor.version` cannot go below `tierLevel`. */
+/** Why `gregor.version` cannot go below `TIER_LEVEL`. */
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {

@@ -24,20 +24,23 @@ export type ShareStateRecord =
 /** The int16 at the start of a key. */
 const KeyType = { snapshot: 0, update: 1 } as const
 
-const version = 0
+const VERSION = 0
 
 /** Kafka's format of __share_group_state. */
 export const shareStateCodec: RecordCodec<ShareStateRecord> = {
   encode(record) {
     if (record.type === 'update') {
       return {
-        key: encodeVersioned(encodeShareUpdateKey, record.key, { version, prefix: KeyType.update }),
-        value: encodeVersioned(encodeShareUpdateValue, record.value, { version })
+        key: encodeVersioned(encodeShareUpdateKey, record.key, { version: VERSION, prefix: KeyType.update }),
+        value: encodeVersioned(encodeShareUpdateValue, record.value, { version: VERSION })
       }
     }
     return {
-      key: encodeVersioned(encodeShareSnapshotKey, record.key, { version, prefix: KeyType.snapshot }),
-      value: record.type === 'tombstone' ? null : encodeVersioned(encodeShareSnapshotValue, record.value, { version })
+      key: encodeVersioned(encodeShareSnapshotKey, record.key, { version: VERSION, prefix: KeyType.snapshot }),
+      value:
+        record.type === 'tombstone'
+          ? null
+          : encodeVersioned(encodeShareSnapshotValue, record.value, { version: VERSION })
     }
   },
 
@@ -45,7 +48,7 @@ export const shareStateCodec: RecordCodec<ShareStateRecord> = {
     const type = versionedPrefix(keyBytes)
     if (type !== KeyType.snapshot && type !== KeyType.update) return undefined
     const decodeKey = type === KeyType.snapshot ? decodeShareSnapshotKey : decodeShareUpdateKey
-    const { groupId, topicId, partition } = decodeVersioned(decodeKey, keyBytes, { version })
+    const { groupId, topicId, partition } = decodeVersioned(decodeKey, keyBytes, { version: VERSION })
     const key = { groupId, topicId: TopicId(topicId), partition: PartitionIndex(partition) }
     if (value === null) return { type: 'tombstone', key }
     return type === KeyType.snapshot

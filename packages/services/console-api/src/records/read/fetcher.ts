@@ -6,8 +6,8 @@ import { ErrorCode } from '@gregor/protocol'
 import type { FetchBatches } from './slices.ts'
 
 /** Together long enough for a new leader. */
-const retriesMax = 20
-const retryMs = 200
+const RETRIES_MAX = 20
+const RETRY_MS = 200
 
 /** Fetches as a consumer does, with the rights and quotas of the caller, and follows leaders that move. */
 export function createFetcher(
@@ -49,8 +49,8 @@ export function createFetcher(
         if (isRetry) retries = 0
         return fetched
       } catch (error) {
-        if (signal.aborted || httpErrorOf(error).status !== 503 || retries++ >= retriesMax) throw error
-        await session.pause(retryMs, signal)
+        if (signal.aborted || httpErrorOf(error).status !== 503 || retries++ >= RETRIES_MAX) throw error
+        await session.pause(RETRY_MS, signal)
       }
     }
   }

@@ -1,4 +1,4 @@
-import { sliceBytes } from './slices.ts'
+import { SLICE_BYTES } from './slices.ts'
 
 interface Gait {
   /** All readers of a broker's console together work this part of the time. The rest is left to its clients. */
@@ -9,13 +9,13 @@ interface Gait {
 }
 
 /** A page of records never waits. */
-const alone: Gait = { share: 1 / 5, burstMs: 150, sliceBytes }
+const alone: Gait = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
 /** While records arrive: a slice delays the requests that meet it, and few may do so if their p99 is to stay. */
 const besideProducers: Gait = { ...alone, share: 1 / 30 }
 /** A search lasts, so it must not show in any second: its slices delay a request by less than requests differ anyway. */
-const searchBesideProducers: Gait = { ...besideProducers, burstMs: 0, sliceBytes: sliceBytes / 4 }
+const searchBesideProducers: Gait = { ...besideProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
 /** A longer slice has waited for something, and has not worked. */
-const sliceMsMax = 50
+const SLICE_MS_MAX = 50
 
 export interface Worked {
   readonly startMs: number
@@ -44,14 +44,14 @@ export class Pace {
     const beside = isSearch ? searchBesideProducers : besideProducers
     const gait = recordsIn > this.#recordsIn ? beside : alone
     const earnedMs = Math.min(gait.burstMs, this.#creditMs + (endMs - this.#countedMs) * gait.share)
-    this.#creditMs = earnedMs - Math.min(sliceMsMax, endMs - startMs)
+    this.#creditMs = earnedMs - Math.min(SLICE_MS_MAX, endMs - startMs)
     this.#countedMs = endMs
     this.#recordsIn = recordsIn
     return { restMs: Math.max(0, -this.#creditMs / gait.share), sliceBytes: gait.sliceBytes }
   }
 }
 
-const seatsMax = 2
+const SEATS_MAX = 2
 
 /** Long scans need a seat: there is one for each user, and two in a broker. */
 export class Seats {
@@ -62,7 +62,7 @@ export class Seats {
   claim(user: string, scan: object): 'replaced' | 'busy' | undefined {
     if (this.#replaced.has(scan)) return 'replaced'
     const seated = this.#byUser.get(user)
-    if (seated === undefined && this.#byUser.size >= seatsMax) return 'busy'
+    if (seated === undefined && this.#byUser.size >= SEATS_MAX) return 'busy'
     if (seated !== undefined && seated !== scan) this.#replaced.add(seated)
     this.#byUser.set(user, scan)
     return undefined

@@ -23,8 +23,8 @@ export interface Sifted extends Finding {
 export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 
 /** A slice costs something even if it has no records, so that every scan ends. */
-const sliceCostMin = 1024
-const notesMax = 5
+const SLICE_COST_MIN = 1024
+const NOTES_MAX = 5
 
 /** Reads a range slice by slice. It can be left after any step: its last report says where to go on. */
 export class Scan {
@@ -52,7 +52,7 @@ export class Scan {
     if (this.#bytes >= this.#plan.bytesMax) return 'budget'
     try {
       const sifted = await this.#sift(wanted, this.#plan.order)
-      this.#bytes += Math.max(sliceCostMin, sifted.bytes)
+      this.#bytes += Math.max(SLICE_COST_MIN, sifted.bytes)
       this.#rows.push(...this.#merge.add(wanted.span.partition, sifted))
       this.#notes.push(...sifted.notes)
     } catch (error) {
@@ -70,7 +70,7 @@ export class Scan {
     const left = offsetsIn(rest)
     return {
       rows: this.#rows.splice(0),
-      notes: this.#notes.splice(0).slice(0, notesMax),
+      notes: this.#notes.splice(0).slice(0, NOTES_MAX),
       rest: rangeText(rest),
       passed: String(offsetsIn(this.#plan.range) - left),
       left: String(left),

@@ -3,7 +3,7 @@ import type { ScanOrder } from '../answers.ts'
 import type { Span } from './range.ts'
 
 /** One fetch asks for this much at most, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
-export const sliceBytes = 256 << 10
+export const SLICE_BYTES = 256 << 10
 
 interface Fetched {
   readonly bytes: Buffer
@@ -25,10 +25,10 @@ export interface Slice {
   readonly positions: readonly number[]
 }
 
-const firstStep = 64
+const FIRST_STEP = 64
 /** A step back aims at this part of a fetch, since records differ in size. */
-const fill = 0.8
-const growthMax = 8
+const FILL = 0.8
+const GROWTH_MAX = 8
 
 /** Cuts slices off one end of spans. */
 export class Slicer {
@@ -40,7 +40,7 @@ export class Slicer {
     this.#fetch = fetch
   }
 
-  next(span: Span, order: ScanOrder, bytesMax = sliceBytes): Promise<Slice> {
+  next(span: Span, order: ScanOrder, bytesMax = SLICE_BYTES): Promise<Slice> {
     return order === 'oldest' ? this.#first(span, bytesMax) : this.#last(span, bytesMax)
   }
 
@@ -52,17 +52,17 @@ export class Slicer {
   /** Logs are only read forwards. So this steps back by a guess, and by a smaller one if the fetch falls short of the end. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
-    for (let step = (this.#stepsPerByte.get(partition) ?? firstStep / bytesMax) * bytesMax; ;) {
+    for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {
       const offset = Math.max(span.from, to - Math.ceil(step))
       const fetched = await this.#fetch(partition, offset, bytesMax)
       if (fetched.nextOffset < to) {
-        step = Math.min(to - fetched.nextOffset, fill * (fetched.nextOffset - offset))
+        step = Math.min(to - fetched.nextOffset, FILL * (fetched.nextOffset - offset))
         continue
       }
       if (fetched.startOffset >= to) return sliceOf(fetched, span)
       const from = Math.max(span.from, fetched.startOffset, Math.min(offset, fetched.batches[0]?.baseOffset ?? offset))
       const slice = sliceOf(fetched, { partition, from, to })
-      this.#stepsPerByte.set(partition, (to - from) * Math.min(growthMax / bytesMax, fill / slice.bytes.length))
+      this.#stepsPerByte.set(partition, (to - from) * Math.min(GROWTH_MAX / bytesMax, FILL / slice.bytes.length))
       return slice
     }
   }

@@ -2,8 +2,8 @@ import type { ScanStop, TailProgress } from '../answers.ts'
 import { offsetsIn, positionsText } from './range.ts'
 import { Scan, type Sift } from './scan.ts'
 
-const rowsMax = 50
-const bytesMax = 4 << 20
+const ROWS_MAX = 50
+const BYTES_MAX = 4 << 20
 
 /** Follows the ends of partitions. Of a burst it shows the newest records and names the range of the others. */
 export class Tail {
@@ -31,7 +31,7 @@ export class Tail {
     const range = Array.from(ends, ([partition, to]) => ({ partition, from: this.#positions.get(partition) ?? to, to }))
     for (const [partition, end] of ends) this.#positions.set(partition, end)
     if (offsetsIn(range) === 0) return undefined
-    const scan = new Scan({ range, order: 'newest', rowsMax, bytesMax }, this.#sift)
+    const scan = new Scan({ range, order: 'newest', rowsMax: ROWS_MAX, bytesMax: BYTES_MAX }, this.#sift)
     let stop: ScanStop | undefined
     while (stop === undefined) stop = await scan.step()
     const { rows, notes, rest, left } = scan.report(stop)

@@ -12,16 +12,16 @@ import type { Stride } from './limits.ts'
 import type { Span } from './range.ts'
 import type { Sift } from './scan.ts'
 import { type Shared, shared } from './shared.ts'
-import { type Slice, sliceBytes, Slicer } from './slices.ts'
+import { type Slice, SLICE_BYTES, Slicer } from './slices.ts'
 
 export interface ReadOptions {
   readonly readAs: Task['readAs']
   readonly readCommitted: boolean
 }
 
-const schemasMax = 500
-const batchBytesMax = 128 << 20
-const unpaced: Stride = { restMs: 0, sliceBytes }
+const SCHEMAS_MAX = 500
+const BATCH_BYTES_MAX = 128 << 20
+const unpaced: Stride = { restMs: 0, sliceBytes: SLICE_BYTES }
 
 /** Reads records of a topic for one request: it fetches slices, has the worker open them, and rests in between. */
 export class TopicReader {
@@ -86,8 +86,8 @@ export class TopicReader {
 
   /** Only the worker sees which schemas records name. The job is done again for as long as the registry has some of them. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
-    if (this.#schemas.size > schemasMax) this.#schemas.clear()
-    const bytesMax = Math.min(batchBytesMax, this.#request.node.memory.answers.bytesMax)
+    if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
+    const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)
     const task = { job, slice, readAs: this.#readAs, schemas: this.#schemas, batchBytesMax: bytesMax }
     for (let mayLearn = true; ;) {
       const { result, wanted } = await this.#shared.worker.run(task)

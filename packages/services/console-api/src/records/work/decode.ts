@@ -69,13 +69,13 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
 /** Longer texts are judged by their brackets: parsing takes many times their size in memory. */
-const parsedLengthMax = 1 << 20
+const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {
   const trimmed = text.trim()
   if (!['{}', '[]'].includes(`${trimmed.at(0)}${trimmed.at(-1)}`)) return false
   try {
-    if (text.length <= parsedLengthMax) JSON.parse(text)
+    if (text.length <= PARSED_LENGTH_MAX) JSON.parse(text)
     return true
   } catch {
     return false

@@ -1,5 +1,5 @@
 /** Deeper levels get no further indent, or brackets alone would fill the page. */
-const depthMax = 40
+const DEPTH_MAX = 40
 /** A string may lack its end, in a text that was cut. */
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g
 
@@ -20,4 +20,4 @@ export function indentJson(json: string, lengthMax: number): string {
   return text
 }
 
-const lineBreak = (depth: number): string => `\n${'  '.repeat(Math.max(0, Math.min(depth, depthMax)))}`
+const lineBreak = (depth: number): string => `\n${'  '.repeat(Math.max(0, Math.min(depth, DEPTH_MAX)))}`

@@ -3,26 +3,26 @@ import { schemaHeaders } from '@gregor/schemas'
 import type { DatumDraft, OpenedRecord, RecordDraft } from '../answers.ts'
 import { cut, datumOf, type Decode, type Decoded, decodePlain, hexText } from './decode.ts'
 
-const valueLength = 256 << 10
-const keyLength = 16 << 10
-const headersMax = 100
+const VALUE_LENGTH = 256 << 10
+const KEY_LENGTH = 16 << 10
+const HEADERS_MAX = 100
 /** The values of all headers share this, so a single stack trace is shown whole. */
-const headersLength = 128 << 10
-const headerKeyLength = 300
+const HEADERS_LENGTH = 128 << 10
+const HEADER_KEY_LENGTH = 300
 
 /** A record with as much text as a page shows without delay. */
 export function openRecord(partition: number, record: KafkaRecord, decode: Decode, forForm: Decode): OpenedRecord {
-  const headers = record.headers.slice(0, headersMax)
+  const headers = record.headers.slice(0, HEADERS_MAX)
   return {
     partition,
     offset: String(record.offset),
     timestamp: record.timestamp,
-    key: datumOf(decode(record, 'key'), keyLength, { indent: true }),
-    value: datumOf(decode(record, 'value'), valueLength, { indent: true }),
+    key: datumOf(decode(record, 'key'), KEY_LENGTH, { indent: true }),
+    value: datumOf(decode(record, 'value'), VALUE_LENGTH, { indent: true }),
     headerCount: record.headers.length,
     headers: headers.map(({ key, value }) => ({
-      key: cut(key, headerKeyLength),
-      value: datumOf(decodePlain(value), Math.floor(headersLength / headers.length))
+      key: cut(key, HEADER_KEY_LENGTH),
+      value: datumOf(decodePlain(value), Math.floor(HEADERS_LENGTH / headers.length))
     })),
     draft: draftOf(record, forForm)
   }
@@ -34,9 +34,9 @@ function recordBytes({ key, value, headers }: KafkaRecord): number {
 }
 
 function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
-  if (record.headers.length > headersMax || recordBytes(record) > valueLength) return null
+  if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
-  if (sides.key.text.length + sides.value.text.length > valueLength) return null
+  if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
   // The form names a schema by a prefix. With the header too, readers would take the prefix for data.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')

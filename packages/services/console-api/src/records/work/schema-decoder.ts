@@ -27,7 +27,7 @@ interface Compiled {
   readonly messageNames: ReadonlyMap<string, string> | undefined
 }
 
-const compiledMax = 200
+const COMPILED_MAX = 200
 
 /** Compiled schemas by their content, since an id can be purged and imported again. */
 export class Codecs {
@@ -44,7 +44,7 @@ export class Codecs {
     if (known !== undefined) return known
     const content = JSON.stringify(source)
     const compiled = this.#byContent.get(content) ?? this.#compile(source)
-    if (this.#byContent.size >= compiledMax) this.#byContent.clear()
+    if (this.#byContent.size >= COMPILED_MAX) this.#byContent.clear()
     this.#byContent.set(content, compiled)
     this.#bySource.set(source, compiled)
     return compiled
@@ -56,7 +56,7 @@ export class Codecs {
   }
 }
 
-const wantedMax = 16
+const WANTED_MAX = 16
 
 /** Decodes by the schemas that are known, and notes which others it would need. */
 export class SchemaDecoder {
@@ -73,7 +73,7 @@ export class SchemaDecoder {
   /** The most frequent ones: binary numbers look like a new id in every record. */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
-    return missed.slice(0, wantedMax).map(({ tag }) => tag)
+    return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)
   }
 
   decode(

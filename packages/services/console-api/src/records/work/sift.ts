@@ -2,19 +2,19 @@ import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError, readBatch
 import type { RecordRow, ScanOrder } from '../answers.ts'
 import type { Span } from '../read/range.ts'
 import type { Sifted } from '../read/scan.ts'
-import { type Slice, sliceBytes } from '../read/slices.ts'
+import { type Slice, SLICE_BYTES } from '../read/slices.ts'
 import { datumOf, type Decode } from './decode.ts'
 import type { Matches } from './filter.ts'
 
 /** Together the 300 characters of a row. */
-const keyLength = 80
-const rowLength = 300
+const KEY_LENGTH = 80
+const ROW_LENGTH = 300
 /** A slice that was well compressed is left after the batch that passes this. */
-const openedBytesMax = 8 * sliceBytes
+const openedBytesMax = 8 * SLICE_BYTES
 /** Records of one batch that are held at a time, to be turned around. */
-const heldMax = 50_000
+const HELD_MAX = 50_000
 /** Of one record. Each takes two bytes in the log, and a hundred in memory. */
-const headersMax = 10_000
+const HEADERS_MAX = 10_000
 
 export interface SiftOptions {
   readonly order: ScanOrder
@@ -43,7 +43,7 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
 
   for (const batch of isForward ? batchesIn(slice) : batchesIn(slice).toReversed()) {
     const own = { ...span, from: Math.max(span.from, batch.baseOffset), to: Math.min(span.to, batch.lastOffset + 1) }
-    const part = isForward ? own : { ...own, from: Math.max(own.from, own.to - heldMax) }
+    const part = isForward ? own : { ...own, from: Math.max(own.from, own.to - HELD_MAX) }
     try {
       const opened = recordsIn({ ...slice, span: part }, batch, batchBytesMax)
       bytes += Math.max(opened.bytes, batch.sizeBytes)
@@ -67,7 +67,7 @@ export const batchesIn = ({ bytes, positions }: Slice): BatchHeader[] =>
 
 /** The records of a batch that lie in the span of its slice. */
 export function recordsIn({ bytes, span }: Slice, batch: BatchHeader, bytesMax: number): ReturnType<typeof openBatch> {
-  const opened = openBatch(bytes, batch, { bytesMax, headersMax })
+  const opened = openBatch(bytes, batch, { bytesMax, headersMax: HEADERS_MAX })
   return { bytes: opened.bytes, records: within(opened.records, span) }
 }
 
@@ -80,7 +80,7 @@ function* within(records: Iterable<KafkaRecord>, { from, to }: Span): Generator<
 
 function rowOf(partition: number, record: KafkaRecord, decode: Decode): RecordRow {
   const { offset, timestamp, headers } = record
-  const key = datumOf(decode(record, 'key'), keyLength)
-  const value = datumOf(decode(record, 'value'), rowLength - key.text.length)
+  const key = datumOf(decode(record, 'key'), KEY_LENGTH)
+  const value = datumOf(decode(record, 'value'), ROW_LENGTH - key.text.length)
   return { partition, offset: String(offset), timestamp, key, value, headerCount: headers.length }
 }

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import UPlot from 'uplot'
 import { theme, Time, timeZone } from '../../ui/index.ts'
 import { measures } from '../overview/measures.ts'
-import { lineStyle, plotHeight, plotOptions } from './plot-options.ts'
+import { lineStyle, PLOT_HEIGHT, plotOptions } from './plot-options.ts'
 
 const darkSystem = matchMedia('(prefers-color-scheme: dark)')
 const isSystemDark = signal(darkSystem.matches)
@@ -63,7 +63,7 @@ function usePlot({ name, answer: { timesMs, brokers } }: ChartProps, onPoint: (i
       data(),
       element
     )
-    const sizes = new ResizeObserver(() => own.setSize({ width: element.clientWidth, height: plotHeight }))
+    const sizes = new ResizeObserver(() => own.setSize({ width: element.clientWidth, height: PLOT_HEIGHT }))
     sizes.observe(element)
     plot.current = own
     return () => {

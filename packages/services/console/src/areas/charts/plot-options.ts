@@ -2,15 +2,15 @@ import type UPlot from 'uplot'
 import { timeText } from '../../ui/index.ts'
 import type { Measure } from '../overview/measures.ts'
 
-export const plotHeight = 160
+export const PLOT_HEIGHT = 160
 
-const colours = 5
+const COLOURS = 5
 const dashes = [[], [7, 3], [2, 3], [8, 3, 2, 3]]
-const minuteMs = 60_000
+const MINUTE_MS = 60_000
 
 /** Lines differ by their dashes too, not by colour alone. */
 export function lineStyle(line: number): { colour: string; dash: number[] } {
-  return { colour: `var(--series-${line % colours})`, dash: dashes[line % dashes.length]! }
+  return { colour: `var(--series-${line % COLOURS})`, dash: dashes[line % dashes.length]! }
 }
 
 interface Plot {
@@ -31,12 +31,12 @@ export function plotOptions(box: HTMLElement, { measure, lines, onPoint }: Plot)
   })
   return {
     width: box.clientWidth,
-    height: plotHeight,
+    height: PLOT_HEIGHT,
     padding: [8, 16, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, sync: { key: 'charts' } },
     scales: {
-      x: { time: false, range: (_, first, last) => [Math.min(first, last - 2 * minuteMs), last] },
+      x: { time: false, range: (_, first, last) => [Math.min(first, last - 2 * MINUTE_MS), last] },
       y: { range: (_, _least, most) => [0, Math.max(most * 1.1, measure.least)] }
     },
     axes: axesOf(box, measure),
@@ -56,7 +56,7 @@ function axesOf(box: HTMLElement, { text, steps }: Measure): UPlot.Axis[] {
       ...axis,
       size: 24,
       grid: { show: false },
-      incrs: [1, 2, 5, 10, 15, 30, 60].map((minutes) => minutes * minuteMs),
+      incrs: [1, 2, 5, 10, 15, 30, 60].map((minutes) => minutes * MINUTE_MS),
       values: (_, ticks) => ticks.map((ms) => timeText(ms).slice(11, 16))
     },
     {

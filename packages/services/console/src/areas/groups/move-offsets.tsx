@@ -26,7 +26,7 @@ const ways: Readonly<Record<WayName, Way>> = {
 }
 const options = Object.entries(ways).map(([name, { words }]) => [name as WayName, words] as const)
 
-const hourMs = 3_600_000
+const HOUR_MS = 3_600_000
 
 export function MoveOffsets(props: {
   readonly group: GroupAnswer
@@ -40,7 +40,7 @@ export function MoveOffsets(props: {
   const partitions = useSignal(String(only?.partition ?? ''))
   function choose(name: WayName): void {
     to.value = name
-    typed.value = name === 'time' ? timeText(nowMs() - hourMs).slice(0, 16) : ''
+    typed.value = name === 'time' ? timeText(nowMs() - HOUR_MS).slice(0, 16) : ''
   }
   const { option, field } = ways[to.value]
   const position = positionOf(to.value, typed.value)

@@ -4,11 +4,11 @@ import { measures, type Measure } from './measures.ts'
 
 type Values = readonly (number | null)[]
 
-const samplesPerMinute = 6
+const SAMPLES_PER_MINUTE = 6
 const [width, height] = [240, 44]
 
 export function Trends({ trends }: { readonly trends: NonNullable<OverviewAnswer['trends']> }) {
-  const minutes = Math.ceil(trends.bytesIn.length / samplesPerMinute)
+  const minutes = Math.ceil(trends.bytesIn.length / SAMPLES_PER_MINUTE)
   const span = minutes >= 60 ? 'hour' : minutes > 1 ? `${minutes} minutes` : 'minute'
   return (
     <Section title={`Last ${span}`} actions={<a href="#/charts">All charts</a>}>

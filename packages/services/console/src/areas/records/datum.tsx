@@ -17,11 +17,11 @@ export function DatumText({ datum, keepLines = false }: { readonly datum: Datum;
 }
 
 /** Longer texts would need too many elements. */
-const markedLengthMax = 30_000
+const MARKED_LENGTH_MAX = 30_000
 
 /** Sets the names of JSON fields apart from their values. */
 function withNames(json: string) {
-  if (json.length > markedLengthMax) return json
+  if (json.length > MARKED_LENGTH_MAX) return json
   return json
     .split(/("(?:[^"\\]|\\.)*(?:":?)?)/)
     .map((part) => (/^".*":$/.test(part) ? <span class="json-name">{part}</span> : part))

@@ -3,7 +3,7 @@ import { signal, type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import { after, type ApiError, asApiError, Button, Empty, isVisible, plural, Status } from '../../ui/index.ts'
 import { type Line, Notes, RecordTable } from './record-table.tsx'
-import { eventsOf, isPassing, retryMs } from './stream.ts'
+import { eventsOf, isPassing, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
 interface TailState {
@@ -14,7 +14,7 @@ interface TailState {
   readonly error?: ApiError
 }
 
-const linesMax = 1000
+const LINES_MAX = 1000
 
 /** Records as they come. A paused or hidden tab holds no connection, and goes on where it was. */
 export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
@@ -63,13 +63,13 @@ async function follow(topic: string, question: Question, state: Signal<TailState
   try {
     for await (const { id, data } of eventsOf('tail', topic, body, abort)) {
       const { rows, skipped, notes } = data
-      const lines = [...rows, ...(skipped === null ? [] : [skipped]), ...state.peek().lines].slice(0, linesMax)
+      const lines = [...rows, ...(skipped === null ? [] : [skipped]), ...state.peek().lines].slice(0, LINES_MAX)
       state.value = { lines, notes, seen: state.peek().seen + rows.length, lastEventId: id }
     }
   } catch (thrown) {
     if (abort.aborted) return
     const error = asApiError(thrown)
     state.value = { ...state.peek(), error }
-    if (isPassing(error)) after(retryMs, () => void follow(topic, question, state, abort))
+    if (isPassing(error)) after(RETRY_MS, () => void follow(topic, question, state, abort))
   }
 }

@@ -1,7 +1,7 @@
 import type { ScanProgress, ScanStop } from '@gregor/console-api/answers'
 import { signal, type Signal } from '@preact/signals'
 import { after, type ApiError, asApiError } from '../../ui/index.ts'
-import { eventsOf, isPassing, retryMs } from './stream.ts'
+import { eventsOf, isPassing, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
 export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest' | 'reachedMs'> {
@@ -12,7 +12,7 @@ export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest
   readonly error?: ApiError | undefined
 }
 
-const notesMax = 5
+const NOTES_MAX = 5
 
 /** The scans that fill one page. Whatever ends one, the rows stay, and the next goes on from the same place. */
 export class Search {
@@ -39,7 +39,7 @@ export class Search {
       if (isPassing(error))
         abort.addEventListener(
           'abort',
-          after(retryMs, () => this.goOn())
+          after(RETRY_MS, () => this.goOn())
         )
     })
   }
@@ -58,7 +58,7 @@ export class Search {
       this.state.value = {
         ...data,
         rows: [...rows, ...data.rows],
-        notes: [...new Set([...notes, ...data.notes])].slice(-notesMax),
+        notes: [...new Set([...notes, ...data.notes])].slice(-NOTES_MAX),
         passed: before.passed + BigInt(data.passed),
         left: BigInt(data.left)
       }

@@ -40,4 +40,4 @@ function failureOf(data: string): ApiError {
 /** The broker or a proxy before it may answer again in a moment. */
 export const isPassing = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
 
-export const retryMs = 1000
+export const RETRY_MS = 1000

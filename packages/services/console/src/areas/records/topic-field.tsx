@@ -1,7 +1,7 @@
 import type { TopicList } from '@gregor/console-api/answers'
 import { TextField, useResource } from '../../ui/index.ts'
 
-const suggestionsMax = 20
+const SUGGESTIONS_MAX = 20
 
 export function TopicField(field: { readonly value: string; readonly onChange: (topic: string) => void }) {
   const topics = useResource<TopicList>('topics', { everyMs: 0 }).data?.topics ?? []
@@ -10,7 +10,7 @@ export function TopicField(field: { readonly value: string; readonly onChange: (
     <TextField
       required
       label="To topic"
-      suggestions={fitting.slice(0, suggestionsMax).map(({ name }) => name)}
+      suggestions={fitting.slice(0, SUGGESTIONS_MAX).map(({ name }) => name)}
       {...field}
     />
   )

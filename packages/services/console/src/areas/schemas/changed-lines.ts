@@ -9,14 +9,14 @@ export interface ChangedLine {
 
 type Compared = Pick<SchemaText, 'schema' | 'references'>
 
-const contextLines = 8
+const CONTEXT_LINES = 8
 /** The work grows with the square of this. Beyond it, the whole schema counts as replaced. */
-const maxEditLength = 1000
+const MAX_EDIT_LENGTH = 1000
 
 /** The lines of two schemas in one list, with long runs of equal lines folded. */
 export function changedLines(before: Compared, after: Compared): ChangedLine[] {
   const [older, newer] = [linesOf(before), linesOf(after)]
-  const changes = diffArrays(older, newer, { maxEditLength, comparator: isSame })
+  const changes = diffArrays(older, newer, { maxEditLength: MAX_EDIT_LENGTH, comparator: isSame })
   if (changes === undefined) return [...marked('removed', older), ...marked('added', newer)]
   return changes.flatMap(({ added, removed, value }) =>
     added || removed ? marked(added ? 'added' : 'removed', value) : folded(value)
@@ -37,8 +37,8 @@ const marked = (kind: ChangedLine['kind'], texts: readonly string[]): ChangedLin
 
 function folded(texts: readonly string[]): ChangedLine[] {
   const lines = marked('same', texts)
-  const hidden = lines.length - 2 * contextLines
-  return hidden < contextLines
+  const hidden = lines.length - 2 * CONTEXT_LINES
+  return hidden < CONTEXT_LINES
     ? lines
-    : lines.toSpliced(contextLines, hidden, { kind: 'folded', text: `… ${plural(hidden, 'equal line')}` })
+    : lines.toSpliced(CONTEXT_LINES, hidden, { kind: 'folded', text: `… ${plural(hidden, 'equal line')}` })
 }

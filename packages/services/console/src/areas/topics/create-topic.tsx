@@ -14,15 +14,15 @@ import {
   TextField
 } from '../../ui/index.ts'
 
-const hourMs = 3_600_000
+const HOUR_MS = 3_600_000
 
 /** The config that each choice sets. */
 const keeping = [
   ['', 'As the cluster does by default'],
-  [`retention.ms=${hourMs}`, 'For an hour'],
-  [`retention.ms=${24 * hourMs}`, 'For a day'],
-  [`retention.ms=${7 * 24 * hourMs}`, 'For a week'],
-  [`retention.ms=${30 * 24 * hourMs}`, 'For 30 days'],
+  [`retention.ms=${HOUR_MS}`, 'For an hour'],
+  [`retention.ms=${24 * HOUR_MS}`, 'For a day'],
+  [`retention.ms=${7 * 24 * HOUR_MS}`, 'For a week'],
+  [`retention.ms=${30 * 24 * HOUR_MS}`, 'For 30 days'],
   ['retention.ms=-1', 'For ever'],
   ['cleanup.policy=compact', 'The newest of each key']
 ] as const

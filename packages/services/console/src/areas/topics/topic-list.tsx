@@ -24,7 +24,7 @@ import { CreateTopic, FirstTopic } from './create-topic.tsx'
 import { Count, Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
 
 /** From here on, the leaders are asked less often. */
-const manyPartitions = 1000
+const MANY_PARTITIONS = 1000
 
 export function TopicListPage() {
   const list = useResource<TopicList>('topics', { everyMs: 5000 })
@@ -49,7 +49,7 @@ export function TopicListPage() {
 function Topics({ list }: { readonly list: TopicList }) {
   const partitions = list.topics.reduce((sum, topic) => sum + topic.partitions, 0)
   const figures = useResource<TopicFiguresList>('topic-figures', {
-    everyMs: partitions < manyPartitions ? 3000 : 15_000
+    everyMs: partitions < MANY_PARTITIONS ? 3000 : 15_000
   })
   const columns = useMemo(() => columnsOf(figures.data), [figures.data])
   const search = query.value.get('search') ?? ''

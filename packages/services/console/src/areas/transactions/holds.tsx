@@ -1,7 +1,7 @@
 import type { TransactionRow } from '@gregor/console-api/answers'
 import { countText, path, plural, Text } from '../../ui/index.ts'
 
-const shownMax = 5
+const SHOWN_MAX = 5
 
 export const transactionName = ({ id, producerId }: TransactionRow): string =>
   id ?? `the transaction of producer ${producerId}`
@@ -10,7 +10,7 @@ export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
   if (holds.length === 0) return <span class="muted">It has no records in the topics that you may describe.</span>
   return (
     <>
-      {holds.slice(0, shownMax).map(({ topic, partition, offset, waiting }) => (
+      {holds.slice(0, SHOWN_MAX).map(({ topic, partition, offset, waiting }) => (
         <p key={`${topic}-${partition}`}>
           Readers of{' '}
           <a href={path`#/topics/${topic}/partitions`}>
@@ -20,7 +20,7 @@ export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
           <span class="muted"> · {plural(waiting, 'record')} held back</span>
         </p>
       ))}
-      {holds.length > shownMax && <small>and {plural(holds.length - shownMax, 'more partition')}</small>}
+      {holds.length > SHOWN_MAX && <small>and {plural(holds.length - SHOWN_MAX, 'more partition')}</small>}
     </>
   )
 }

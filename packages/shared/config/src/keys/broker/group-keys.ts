@@ -1,7 +1,7 @@
 import { configKeys, intKey, listKey, longKey, stringKey } from '../../config-key.ts'
 
 /** Kafka's Integer.MAX_VALUE: "no limit". */
-const intMax = 2 ** 31 - 1
+const INT_MAX = 2 ** 31 - 1
 
 /** Consumer groups. */
 export const groupKeys = configKeys({
@@ -21,7 +21,7 @@ export const groupKeys = configKeys({
     doc: 'The longest session timeout that a member may request.'
   }),
   'group.max.size': intKey({
-    defaultValue: intMax,
+    defaultValue: INT_MAX,
     min: 1,
     doc: 'The maximum number of members in a group.'
   }),
@@ -61,7 +61,7 @@ export const groupKeys = configKeys({
     doc: 'The upper limit for the group config consumer.heartbeat.interval.ms.'
   }),
   'group.consumer.max.size': intKey({
-    defaultValue: intMax,
+    defaultValue: INT_MAX,
     min: 1,
     doc: 'The maximum number of members in a consumer group (KIP-848).'
   }),

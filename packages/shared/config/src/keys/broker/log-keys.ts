@@ -1,7 +1,7 @@
 import { booleanKey, configKeys, doubleKey, intKey, listKey, longKey, optional, stringKey } from '../../config-key.ts'
 
 /** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
-const longMax = 2 ** 63
+const LONG_MAX = 2 ** 63
 
 /** Logs: the defaults of topic configs, and how this broker keeps them. */
 export const logKeys = configKeys({
@@ -78,7 +78,7 @@ export const logKeys = configKeys({
     doc: 'Default of the topic config delete.retention.ms.'
   }),
   'log.cleaner.max.compaction.lag.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
     doc: 'Default of the topic config max.compaction.lag.ms.'
@@ -97,7 +97,7 @@ export const logKeys = configKeys({
     doc: 'Default of the topic config min.compaction.lag.ms.'
   }),
   'log.flush.interval.messages': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
     ignored: true,
@@ -112,7 +112,7 @@ export const logKeys = configKeys({
     })
   ),
   'log.flush.scheduler.interval.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     ignored: true,
     doc: 'Accepted for compatibility, without effect: flush.before.ack decides when records are flushed.'
   }),
@@ -160,7 +160,7 @@ export const logKeys = configKeys({
     doc: 'Default of the topic config message.timestamp.after.max.ms.'
   }),
   'log.message.timestamp.before.max.ms': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
     doc: 'Default of the topic config message.timestamp.before.max.ms.'
@@ -266,7 +266,7 @@ export const logKeys = configKeys({
     doc: 'Default of the topic config max.message.bytes.'
   }),
   'replica.alter.log.dirs.io.max.bytes.per.second': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
     doc: 'How fast the broker may copy replicas from one of its log dirs to another.'

@@ -1,10 +1,10 @@
 import { configKeys, intKey, longKey, stringKey } from '../../config-key.ts'
 
 /** Kafka's Integer.MAX_VALUE: "no limit". */
-const intMax = 2 ** 31 - 1
+const INT_MAX = 2 ** 31 - 1
 
 /** Node needs 128 MiB; with less than that much again nothing would flow. */
-const memoryBytesMin = 192 * 1024 * 1024
+const MEMORY_BYTES_MIN = 192 * 1024 * 1024
 
 /** Connections of clients. */
 export const networkKeys = configKeys({
@@ -19,14 +19,14 @@ export const networkKeys = configKeys({
     doc: 'How many connections may wait to be accepted; 4096 when it is not set.'
   }),
   'max.connections': intKey({
-    defaultValue: intMax,
+    defaultValue: INT_MAX,
     min: 0,
     dynamic: true,
     scope: 'listener',
     doc: 'The maximum number of client connections. When there are several listeners, it does not hold for that of inter.broker.listener.name, so that operators still get in. A listener can have a maximum of its own in addition, as listener.name.external.max.connections.'
   }),
   'max.connections.per.ip': intKey({
-    defaultValue: intMax,
+    defaultValue: INT_MAX,
     min: 0,
     dynamic: true,
     doc: 'The maximum number of connections from one address.'
@@ -41,7 +41,7 @@ export const networkKeys = configKeys({
     doc: 'Values of max.connections.per.ip for single addresses, each as address:count.'
   }),
   'max.connection.creation.rate': intKey({
-    defaultValue: intMax,
+    defaultValue: INT_MAX,
     min: 0,
     dynamic: true,
     scope: 'listener',
@@ -54,7 +54,7 @@ export const networkKeys = configKeys({
   }),
   'gregor.memory.max.bytes': longKey({
     defaultValue: 512 * 1024 * 1024,
-    min: memoryBytesMin,
+    min: MEMORY_BYTES_MIN,
     own: true,
     doc: 'About how much memory the broker may use. When requests or responses have used their share, clients wait. With gregor.processes above 1, all processes of the host divide it; when not set, each has the default.'
   }),

@@ -2,7 +2,7 @@ import { booleanKey, configKeys, intKey, listKey, optional, stringKey } from '..
 import { securityProtocols } from '../../security-protocol.ts'
 
 /** As many cores as a host may have. */
-export const processesMax = 100
+export const PROCESSES_MAX = 100
 
 /** Who a node is, where it listens and where its data is. */
 export const nodeKeys = configKeys({
@@ -24,7 +24,7 @@ export const nodeKeys = configKeys({
   'gregor.processes': intKey({
     defaultValue: 1,
     min: 1,
-    max: processesMax,
+    max: PROCESSES_MAX,
     own: true,
     doc: 'How many broker processes `gregor server` runs on this host, up to one for each core. The first is the node of this file. Each further one has the next id and ports, and its data in brokers/ID inside the log dirs. `gregor server --check` lists them.'
   }),

@@ -4,7 +4,7 @@ import { booleanKey, configKeys, intKey, longKey, optional, stringKey } from '..
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
 /** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
-const longMax = 2 ** 63
+const LONG_MAX = 2 ** 63
 
 /** Replication: who is in sync, and how much is copied at a time. */
 export const replicationKeys = configKeys({
@@ -35,20 +35,20 @@ export const replicationKeys = configKeys({
     doc: 'About how many bytes of all partitions may be on their way to a follower.'
   }),
   'replica.catchup.max.bytes.per.second': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
     own: true,
     doc: 'How fast this broker sends records to all followers that are not in sync, besides what producers write meanwhile. It sends less while that slows producers down. Partitions that refuse writes have no limit.'
   }),
   'leader.replication.throttled.rate': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
     doc: 'How many bytes a second this broker sends to followers that are not in sync, for the partitions whose leader.replication.throttled.replicas name it.'
   }),
   'follower.replication.throttled.rate': longKey({
-    defaultValue: longMax,
+    defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
     doc: 'How many bytes a second this broker copies from leaders while it is not in sync, for the partitions whose follower.replication.throttled.replicas name it.'

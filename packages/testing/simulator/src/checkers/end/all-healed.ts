@@ -4,7 +4,7 @@ import { type Checker, type ObservedCluster, type ObservedNode, Violation } from
 import { eventually } from './patience.ts'
 
 /** Files that were removed a moment ago may be open a little longer. */
-const removedFilesMax = 16
+const REMOVED_FILES_MAX = 16
 
 /**
  * L1: after healing all brokers are unfenced and know the same metadata, and every partition is led within its full ISR. P17:
@@ -92,7 +92,7 @@ function appliedIndexOf({ id, running }: ObservedNode): number {
 
 async function checkNothingLeft({ id, running, disk }: ObservedNode): Promise<void> {
   const files = await countFiles(disk, '/')
-  if (disk.openFiles > files + removedFilesMax) {
+  if (disk.openFiles > files + REMOVED_FILES_MAX) {
     throw new Violation('L2', `node ${id} holds ${disk.openFiles} files open, and has ${files}`)
   }
   const bytes = running?.logs.unwrittenBytes ?? 0

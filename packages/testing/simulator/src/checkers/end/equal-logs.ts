@@ -14,7 +14,7 @@ import {
 import { type Checker, type ObservedCluster, Violation } from '../../types.ts'
 import { eventually } from './patience.ts'
 
-const readBytes = 1 << 20
+const READ_BYTES = 1 << 20
 
 interface ReadLog {
   readonly id: number
@@ -59,7 +59,7 @@ export class EqualLogs implements Checker {
 async function readAll(log: PartitionLog, start: number): Promise<Buffer> {
   const parts: Buffer[] = []
   for (let from = Offset(start); from < log.logEndOffset;) {
-    const read = await log.read(from, { maxBytes: readBytes, upTo: log.logEndOffset, minOneBatch: true })
+    const read = await log.read(from, { maxBytes: READ_BYTES, upTo: log.logEndOffset, minOneBatch: true })
     parts.push(Buffer.from(read.records))
     if (read.nextOffset <= from) break
     from = read.nextOffset

@@ -19,7 +19,7 @@ export class ImageDigest {
     for (const id of image.brokers.keys()) this.#putBroker(image, id)
     for (const { partitions } of image.topics.values())
       for (const partition of partitions) this.#putPartition(partition)
-    for (const { name } of image.topics.values()) this.#putConfig(image, topicResource, name)
+    for (const { name } of image.topics.values()) this.#putConfig(image, TOPIC_RESOURCE, name)
     this.#putAcls(image)
   }
 
@@ -33,13 +33,13 @@ export class ImageDigest {
     for (const { after } of delta.partitions) this.#putPartition(after)
     for (const id of delta.brokers) this.#putBroker(image, id)
     // Broker configs are left to the comparison at the end: an image cannot list who has any.
-    for (const { type, name } of delta.configs) if (type === topicResource) this.#putConfig(image, type, name)
+    for (const { type, name } of delta.configs) if (type === TOPIC_RESOURCE) this.#putConfig(image, type, name)
     if (delta.aclsChanged) this.#putAcls(image)
   }
 
   #remove({ name, partitions, id }: TopicImage): void {
     for (const { partition } of partitions) this.#put(`p ${id} ${partition}`, 0)
-    this.#put(`c ${topicResource} ${name}`, 0)
+    this.#put(`c ${TOPIC_RESOURCE} ${name}`, 0)
   }
 
   #putPartition(partition: PartitionImage): void {
@@ -69,7 +69,7 @@ export class ImageDigest {
   }
 }
 
-const topicResource: ResourceType = 2
+const TOPIC_RESOURCE: ResourceType = 2
 
 function textOfPartition({ topic, replicas, isr, elr, lastKnownElr, ...state }: PartitionImage): string {
   const members = `${replicas.join()};${isr.join()};${elr.join()};${lastKnownElr.join()}`

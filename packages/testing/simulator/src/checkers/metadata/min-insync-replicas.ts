@@ -1,6 +1,6 @@
 import { ConfigResourceType } from '@gregor/config'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
-import { minInsyncReplicasDefault } from '../../types.ts'
+import { MIN_INSYNC_REPLICAS_DEFAULT } from '../../types.ts'
 
 const key = 'min.insync.replicas'
 
@@ -9,5 +9,5 @@ export function minInsyncReplicasOf({ topic }: PartitionImage, image: MetadataIm
   const text =
     image.configOverrides(ConfigResourceType.topic, topic).get(key) ??
     image.configOverrides(ConfigResourceType.broker, '').get(key)
-  return text === undefined ? minInsyncReplicasDefault : Number(text)
+  return text === undefined ? MIN_INSYNC_REPLICAS_DEFAULT : Number(text)
 }

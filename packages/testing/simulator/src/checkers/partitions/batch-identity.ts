@@ -2,7 +2,7 @@ import { Violation } from '../../types.ts'
 import { type Batch, type HostedLog, type PartitionHistory, whereOf } from './history.ts'
 
 /** Above every leader epoch of a run, so that offset and epoch make one exact number. */
-const epochsMax = 2 ** 20
+const EPOCHS_MAX = 2 ** 20
 
 interface Known extends Batch {
   readonly node: number
@@ -17,7 +17,7 @@ export class BatchIdentity {
 
   appended(hosted: HostedLog, batch: Batch): void {
     const known = this.#knownOf(hosted.history)
-    const key = batch.baseOffset * epochsMax + batch.epoch
+    const key = batch.baseOffset * EPOCHS_MAX + batch.epoch
     const other = known.get(key)
     if (other === undefined) known.set(key, { ...batch, node: hosted.node.id })
     else if (other.crc !== batch.crc || other.lastOffset !== batch.lastOffset) {

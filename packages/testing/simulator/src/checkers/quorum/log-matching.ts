@@ -9,7 +9,7 @@ interface Known {
 }
 
 /** Above every term of a run, so that index and term make one exact number. */
-const termsMax = 2 ** 20
+const TERMS_MAX = 2 ** 20
 
 /**
  * R3: entries of one index and term are the same everywhere, and so is all before them (Raft §5.3). The entry before is
@@ -26,7 +26,7 @@ export class LogMatching implements QuorumRule {
   }
 
   #compare({ node, log }: Member, { index, term, digest }: StoredEntry): void {
-    const key = index * termsMax + term
+    const key = index * TERMS_MAX + term
     const previousTerm = log.term(index - 1)
     const known = this.#known.get(key)
     if (known === undefined) {

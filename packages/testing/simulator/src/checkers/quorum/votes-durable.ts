@@ -3,7 +3,7 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
 /** The term in which a group starts: nothing has to be remembered of it. */
-const firstTerm = 1
+const FIRST_TERM = 1
 
 /**
  * R6: term and vote are durable before a message reveals them; a disk's term never goes back; and a member has one vote
@@ -18,7 +18,7 @@ export class VotesDurable implements QuorumRule {
   sent(member: Member, message: RaftMessage): void {
     if (message.type === 'preVote' || (message.type === 'preVoteResponse' && message.granted)) return
     const { id, durableVote } = member.node
-    const durableTerm = durableVote?.term ?? firstTerm
+    const durableTerm = durableVote?.term ?? FIRST_TERM
     if (message.term > durableTerm) {
       const reveals = `its ${message.type} reveals term ${message.term}`
       throw new Violation('R6', `${reveals}, while the disk of node ${id} has term ${durableTerm}`)

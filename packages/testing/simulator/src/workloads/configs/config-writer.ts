@@ -6,9 +6,9 @@ import { type ClientWorld, Violation } from '../../types.ts'
 import { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 
-const setOperation = 0
+const SET_OPERATION = 0
 /** Tries of the final check before a broker counts as silent, which is somebody else's concern. */
-const triesMax = 20
+const TRIES_MAX = 20
 
 /** Sets one config to 1, 2, 3 …, through any broker, one at a time. */
 export class ConfigWriter {
@@ -48,7 +48,7 @@ export class ConfigWriter {
     if (this.#stopped) return
     const { topic, key, pauseMs } = this.#options
     const value = this.#next++
-    const configs = [{ name: key, configOperation: setOperation, value: String(value) }]
+    const configs = [{ name: key, configOperation: SET_OPERATION, value: String(value) }]
     const resources = [{ resourceType: ConfigResourceType.topic, resourceName: topic, configs }]
     const message = { resources, validateOnly: false }
     this.#asking = true
@@ -80,7 +80,7 @@ export class ConfigWriter {
     const { topic, key } = this.#options
     const resources = [{ resourceType: ConfigResourceType.topic, resourceName: topic, configurationKeys: [key] }]
     const message = { resources, includeSynonyms: false, includeDocumentation: false }
-    let triesLeft = triesMax
+    let triesLeft = TRIES_MAX
     return new Promise((resolve, reject) => {
       const look = (): void =>
         this.#client.request(nodeId, { api: DescribeConfigsApi, message }, (response) => {
