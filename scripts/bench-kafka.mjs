@@ -1,5 +1,5 @@
 // `npm run bench -- kafka`: three brokers of Apache Kafka and three of Gregor on this machine, with the same settings and the same
-// clients, in turn. It prints the table of docs/performance.md. It needs what the interop suite needs:
+// clients, in turn. It prints the table of docs/reference/performance.md. It needs what the interop suite needs:
 //   eval "$(scripts/install-interop.sh)"
 //   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack,share]
 import { parseArgs } from 'node:util'

@@ -1,8 +1,8 @@
 // `npm run bench -- scale`: what our own cluster does with once, three times and ten times as much at once (topics, partitions,
 // transactional ids, groups, connections …), beside a producer that sends a record each 50 ms. A few minutes on two cores. It exits
 // with 1 when ten times as much costs more than eleven times as much, when an answer is wrong, or when that producer waits for more
-// than 500 ms. With --all also the curves of throughput, latency and start times, which take ten minutes more. Writes docs/plots/scale.json (the figures), docs/plots/*.svg (a plot for each experiment) and
-// docs/scale.md (both, as a page). Figures of experiments that were not run stay.
+// than 500 ms. With --all also the curves of throughput, latency and start times, which take ten minutes more. Writes docs/reference/plots/scale.json (the figures), docs/reference/plots/*.svg (a plot for each experiment) and
+// docs/reference/scale.md (both, as a page). Figures of experiments that were not run stay.
 //   npm run bench -- scale [--all] [--only record-size,producers …] [--seconds 4] [--idle-seconds 10] [--points 2] [--out FOLDER]
 //   --points N     only the first N points of each curve, to try whether it works
 //   --out FOLDER   writes there in place of docs
@@ -21,7 +21,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '4' },
     'idle-seconds': { type: 'string', default: '10' },
     points: { type: 'string', default: 'Infinity' },
-    out: { type: 'string', default: fileURLToPath(new URL('../docs', import.meta.url)) },
+    out: { type: 'string', default: fileURLToPath(new URL('../docs/reference', import.meta.url)) },
     'render-only': { type: 'boolean', default: false },
     check: { type: 'boolean', default: false }
   }

@@ -1,4 +1,4 @@
-// Makes the pictures of docs/console.md. Three brokers carry flights (npm package vega-datasets) for a few minutes, and one
+// Makes the pictures of docs/operate/console.md. Three brokers carry flights (npm package vega-datasets) for a few minutes, and one
 // consumer ends early, so that the first screen has something to say.
 //   npm run build && node scripts/console-screenshots.mjs [MINUTES]
 import { mkdtemp, readFile, rm } from 'node:fs/promises'

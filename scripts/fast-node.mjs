@@ -1,5 +1,5 @@
 // The Node for the brokers of this clone: that of GREGOR_NODE, or the running one, unless it is one of those that cost more processor
-// time a record (docs/performance.md). In place of those it installs a newer one into scripts/node/node_modules, once: that of the
+// time a record (docs/reference/performance.md). In place of those it installs a newer one into scripts/node/node_modules, once: that of the
 // npm registry, with the checksum of the lock file there. Where that fails, the running one does.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

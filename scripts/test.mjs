@@ -60,7 +60,7 @@ const suites = {
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install-prometheus.sh']] },
   /** Tiered storage with a real S3 server: Kafka's clients, which `scripts/install-interop.sh` installs, and chaos. */
   tier: { config: { testTimeout: 180_000 }, before: [['scripts/install-seaweedfs.sh']] },
-  /** The procedures of docs/operations.md and the runbooks, with Kafka's tools and a real S3 server. */
+  /** The procedures of docs/operate and the runbooks, with Kafka's tools and a real S3 server. */
   procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
   /** Each state of a partition against each event that can happen to it, in clusters that come from a real Kafka. */
   crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },

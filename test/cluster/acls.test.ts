@@ -1,4 +1,4 @@
-// ACLs in a cluster of real brokers: the commands of docs/security.md, and what clients may do afterwards.
+// ACLs in a cluster of real brokers: the commands of docs/operate/security.md, and what clients may do afterwards.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -31,8 +31,8 @@ function shell(text: string) {
   return run('bash', ['-e', '-c', text], { environment, timeoutMs: 50_000 })
 }
 
-test('the commands of docs/security.md do what it says', async () => {
-  const blocks = blocksOf(await readFile(join(repository, 'docs/security.md'), 'utf8'))
+test('the commands of docs/operate/security.md do what it says', async () => {
+  const blocks = blocksOf(await readFile(join(repository, 'docs/operate/security.md'), 'utf8'))
   const commands = blocks.filter(({ elsewhere }) => elsewhere === 'acls')
   expect(commands.length).toBeGreaterThan(1)
   for (const { text, output } of commands) {

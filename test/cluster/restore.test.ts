@@ -1,4 +1,4 @@
-// What docs/operations.md says of lost disks and of copies of stopped brokers.
+// What docs/operate/backup.md says of lost disks and of copies of stopped brokers.
 import { cp, readFile, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'

@@ -1,4 +1,4 @@
-// Each state of a partition against each event that can happen to it: the table in docs/testing.md. Every event gets a cluster that
+// Each state of a partition against each event that can happen to it: the table in docs/internals/testing.md. Every event gets a cluster that
 // was migrated from a real Apache Kafka, with one topic in each state and a real S3 server.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { retry } from '../procedures/support/client.ts'

@@ -33,17 +33,22 @@ const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'j
 /** Pages whose blocks are run; others have none that is to be run. */
 const runPages = [
   'README.md',
-  'docs/getting-started.md',
-  'docs/http.md',
-  'docs/operations.md',
-  'docs/queues.md',
-  'docs/schema-registry.md',
-  'docs/security.md',
-  'docs/testing-your-code.md'
+  'docs/start/getting-started.md',
+  'docs/develop/http.md',
+  'docs/operate/install.md',
+  'docs/develop/queues.md',
+  'docs/develop/schema-registry.md',
+  'docs/operate/security.md',
+  'docs/develop/testing-your-code.md'
 ]
 
 /** Pages that speak of a cluster that is there already. */
-const withCluster = new Set(['docs/http.md', 'docs/operations.md', 'docs/queues.md', 'docs/schema-registry.md'])
+const withCluster = new Set([
+  'docs/develop/http.md',
+  'docs/operate/install.md',
+  'docs/develop/queues.md',
+  'docs/develop/schema-registry.md'
+])
 
 let session: Session | undefined
 afterEach(async () => {

@@ -1,4 +1,4 @@
-// The procedures of docs/operations.md that change the voters, with real processes. Each ends by killing one more node.
+// The procedures of docs/operate/recover.md that change the voters, with real processes. Each ends by killing one more node.
 import { readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalBrokerLayout } from '@gregor/server'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { packageDirectories, repository, sourceFiles } from '../support/sources.ts'
 
-/** The packages of each group, lowest first. A package imports only packages listed before it (docs/architecture.md). */
+/** The packages of each group, lowest first. A package imports only packages listed before it (docs/internals/architecture.md). */
 const groups = {
   shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],

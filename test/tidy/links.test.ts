@@ -47,7 +47,7 @@ test('every link of a page leads to a file, and to a heading of it', () => {
 
 test('the index of the docs names every page but those of a folder that it names', () => {
   const index = textOf('docs/README.md')
-  const folders = ['docs/reference/', 'docs/adr/', 'docs/runbooks/']
+  const folders = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
   const missing = pages.filter(
     (page) =>
       page.startsWith('docs/') &&

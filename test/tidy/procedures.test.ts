@@ -1,4 +1,4 @@
-// A new section of operations.md or a new runbook needs a test in test/procedures, or a reason here.
+// A new procedure in docs/operate or a new runbook needs a test in test/procedures, or a reason here.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -14,9 +14,15 @@ const elsewhere: Readonly<Record<string, string>> = {
   'install-in-kubernetes': 'It needs a Kubernetes cluster. test/deploy/kubernetes.test.ts only checks the manifests.'
 }
 
-const sections = [...read('docs', 'operations.md').matchAll(/^## (.*)$/gm)].map(([, title]) =>
-  title!.toLowerCase().replaceAll(' ', '-')
-)
+const headings = (page: string, heading: RegExp): string[] =>
+  [...read('docs', 'operate', page).matchAll(heading)].map(([, title]) => title!.toLowerCase().replaceAll(' ', '-'))
+
+const sections = [
+  // These pages have one procedure per section.
+  ...['install.md', 'configure.md', 'scale.md', 'disks.md'].flatMap((page) => headings(page, /^## (.*)$/gm)),
+  // Each of these pages is a single procedure, named by its title.
+  ...['upgrade.md', 'recover.md', 'backup.md'].flatMap((page) => headings(page, /^# (.*)$/gm))
+]
 const pages = [...sections, ...readdirSync(join(repository, 'docs', 'runbooks'))]
 
 /** The first argument of each call of `procedure`. */
@@ -25,7 +31,7 @@ const followed = readdirSync(join(repository, 'test', 'procedures'))
   .flatMap((name) => [...read('test', 'procedures', name).matchAll(/\bprocedure\(\s*\[([^\]]*)\]/g)])
   .flatMap(([, list]) => [...list!.matchAll(/'([^']+)'/g)].map(([, page]) => page!))
 
-test('every section of operations.md and every runbook is followed by a test', () => {
+test('every procedure in docs/operate and every runbook is followed by a test', () => {
   expect(pages.length).toBeGreaterThan(40)
   expect(pages.filter((page) => !followed.includes(page) && !Object.hasOwn(elsewhere, page))).toEqual([])
 })

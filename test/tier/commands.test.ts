@@ -126,7 +126,7 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
 })
 
 test('the way out that the manual shows keeps new records, and empties the bucket', async () => {
-  const page = readFileSync(join(repository, 'docs/tiered-storage.md'), 'utf8')
+  const page = readFileSync(join(repository, 'docs/operate/tiered-storage.md'), 'utf8')
   const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Get out again'))).map(({ text }) =>
     text.split(' ').slice(1)
   )

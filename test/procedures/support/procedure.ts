@@ -18,7 +18,7 @@ export interface Stage {
   readonly killAfterwards: (id: number) => void
 }
 
-/** `pages`: the sections of operations.md and the runbooks that the test follows, as `test/tidy` expects them. */
+/** `pages`: the sections in docs/operate and the runbooks that the test follows, as `test/tidy` expects them. */
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**

@@ -1,6 +1,6 @@
 import type { Logger } from '@gregor/base'
 
-/** Those before it take more processor time a record: docs/performance.md has the figures. */
+/** Those before it take more processor time a record: docs/reference/performance.md has the figures. */
 const FAST_MAJOR = 24
 
 export function isFastNode(version: string): boolean {

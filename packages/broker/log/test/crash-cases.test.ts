@@ -7,7 +7,7 @@ import { RecordedLog } from './support/recorded-log.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 /*
- * What crashes and bad disks leave behind, case by case; docs/testing.md names the other suites of crashes.
+ * What crashes and bad disks leave behind, case by case; docs/internals/testing.md names the other suites of crashes.
  */
 
 const folder = '/data/orders-0'

@@ -22,23 +22,24 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
   return [
     {
       title: 'Metrics and health',
-      introduction: 'These paths need no login, and answer to every host name. See [Monitoring](../monitoring.md).',
+      introduction:
+        'These paths need no login, and answer to every host name. See [Monitoring](../operate/monitoring.md).',
       routes: nodeRoutes(wiring)
     },
     {
       title: 'Records, topics and groups',
-      introduction: 'The [guide to HTTP](../http.md) has examples.',
+      introduction: 'The [guide to HTTP](../develop/http.md) has examples.',
       routes: [...restRoutes, ...shareRoutes(wiring), ...tierRoutes(wiring), ...recoveryRoutes(wiring)]
     },
     {
       title: 'Schema registry',
-      introduction: 'The [guide to the registry](../schema-registry.md) has examples.',
+      introduction: 'The [guide to the registry](../develop/schema-registry.md) has examples.',
       routes: registryRoutes
     },
     {
       title: 'Console',
       introduction:
-        'The paths below `/console/api` serve the [console](../console.md) alone, and may change with any release.',
+        'The paths below `/console/api` serve the [console](../operate/console.md) alone, and may change with any release.',
       routes: [...pageRoutes, ...sessionRoutes, ...consoleRoutes(wiring)]
     }
   ]

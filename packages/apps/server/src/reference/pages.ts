@@ -20,7 +20,7 @@ const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and chan
 
 - \`-b, --bootstrap <host:port,..>\` (or \`--bootstrap-server\`) names the brokers to connect to first. \`GREGOR_BOOTSTRAP\` sets it for all commands; the default is 127.0.0.1:9092.
 - \`--timeout <seconds>\` limits the time for a connection and for each response; 10 by default.
-- \`--command-config <file>\` names a file with the settings of Kafka clients for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../security.md) has an example.
+- \`--command-config <file>\` names a file with the settings of Kafka clients for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../operate/security.md) has an example.
 - \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one on each line.
 - The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it ends before the broker is empty.
 - An error is one line on stderr, with what happened and the next step.`
@@ -76,7 +76,7 @@ export function referencePages(): ReferencePage[] {
       name: 'apis.md',
       text: page(
         'Protocol',
-        'The APIs of the Kafka protocol that Gregor serves, with their versions, and what a client needs to be [allowed](../security.md#acls) where an authorizer is configured.',
+        'The APIs of the Kafka protocol that Gregor serves, with their versions, and what a client needs to be [allowed](../operate/security.md#acls) where an authorizer is configured.',
         table(
           ['key', 'name', 'versions', 'access'],
           advertisedApis.map(({ apiKey, name, minVersion, maxVersion }) => [
@@ -92,7 +92,7 @@ export function referencePages(): ReferencePage[] {
       name: 'http.md',
       text: page(
         'HTTP',
-        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
+        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../operate/security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
         httpReference()
       )
     },

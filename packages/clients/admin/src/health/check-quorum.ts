@@ -39,7 +39,7 @@ export function checkQuorum(quorum: QuorumState | undefined, failure?: string): 
     return [problem(`voter ${id} ${what}`, todo)]
   })
   if (voters.length === 2) {
-    const todo = 'it stops when either of them is down: add a third, see "Replace a voter" in docs/operations.md'
+    const todo = 'it stops when either of them is down: add a third, see "Replace a voter" in docs/operate/recover.md'
     findings.push(remark('the quorum has 2 voters', todo))
   } else if (voters.length % 2 === 0)
     findings.push(

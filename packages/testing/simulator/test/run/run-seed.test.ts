@@ -45,9 +45,9 @@ describe('the draw', () => {
   })
 })
 
-describe('docs/testing.md', () => {
+describe('docs/internals/testing.md', () => {
   test('names every kind of fault', () => {
-    const page = readFileSync(new URL('../../../../../docs/testing.md', import.meta.url), 'utf8')
+    const page = readFileSync(new URL('../../../../../docs/internals/testing.md', import.meta.url), 'utf8')
     expect(faultKinds.filter((kind) => !new RegExp(`\\b${kind}\\b`).test(page))).toEqual([])
   })
 })
