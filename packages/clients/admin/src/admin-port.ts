@@ -1,5 +1,5 @@
 import { parseAddress } from '@gregor/base'
-import { type Address, type Cluster, usageError } from '@gregor/client'
+import { type Address, type Cluster, InvalidInputError } from '@gregor/client'
 import type { Session } from './session.ts'
 import { brokerValues } from './broker-values.ts'
 
@@ -26,5 +26,5 @@ export function adminIn({ admin }: { readonly admin?: string }): Address | undef
   if (admin === undefined) return undefined
   const address = parseAddress(admin)
   if (address !== undefined && address.host !== '') return address
-  throw usageError(`--admin ${admin}: expected host:port, as in 127.0.0.1:9644`)
+  throw new InvalidInputError(`--admin ${admin}: expected host:port, as in 127.0.0.1:9644`)
 }

@@ -1,4 +1,4 @@
-import { type Cluster, CommandError } from '@gregor/client'
+import { type Cluster, KafkaError } from '@gregor/client'
 import { configsOf, resourceText } from './configs/resources.ts'
 
 /** The configs of a broker that are in `keys` and have a value. None when they cannot be read. */
@@ -13,7 +13,7 @@ export async function brokerValues<Key extends string>(
     return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name as Key, value]])))
   } catch (error) {
     // A fenced broker is missing in the metadata.
-    if (error instanceof CommandError) return new Map()
+    if (error instanceof KafkaError) return new Map()
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import { addressText } from '@gregor/base'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import type { Session } from './session.ts'
 import { adminPort } from './admin-port.ts'
 import { knownBrokers } from './brokers/known.ts'
@@ -37,24 +37,24 @@ export async function balanceReport({ cluster, httpGet }: Session): Promise<Bala
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) {
-    throw new CommandError('there is no active controller, which balances the cluster; `gregor quorum` shows why')
+    throw new KafkaError('there is no active controller, which balances the cluster; `gregor quorum` shows why')
   }
   const told = member?.adminPort ?? undefined
   // A controller whose port is not set does not tell it. Nodes on hosts of their own have the same one as a rule.
   const port = told ?? (await adminPort(cluster, broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   if (port === undefined) {
-    throw new CommandError(`node ${leader}, the active controller, has no admin server (admin.port) to ask`)
+    throw new KafkaError(`node ${leader}, the active controller, has no admin server (admin.port) to ask`)
   }
   const where = `${addressText({ host, port })}, the admin server of node ${leader}`
   const answer = await httpGet(host, port, '/balance', leader).catch((cause: unknown) => {
     const isGuess = broker === undefined && told === undefined
     const guess = isGuess ? '. It does not tell its port, so that of the brokers was tried' : ''
-    throw new CommandError(`${where}, cannot be reached from here; check admin.listener and admin.port${guess}`, {
+    throw new KafkaError(`${where}, cannot be reached from here; check admin.listener and admin.port${guess}`, {
       cause
     })
   })
   if (answer.status !== 200) {
-    throw new CommandError(`${where}, does not tell how the cluster is balanced: ${answer.text.trim()}`)
+    throw new KafkaError(`${where}, does not tell how the cluster is balanced: ${answer.text.trim()}`)
   }
   return JSON.parse(answer.text) as BalanceReport
 }

@@ -1,7 +1,7 @@
 export { adminIn, adminServers } from './admin-port.ts'
 export { balanceHeadline, explainBalance } from './balance.ts'
 export { balanceReport } from './controller-report.ts'
-export { linesOf } from './io/lines.ts'
+export { linesOf, LongLineError } from './io/lines.ts'
 export { quorumState, type QuorumState } from './quorum-state.ts'
 export type { Report } from './report.ts'
 export type { Session } from './session.ts'

@@ -1,5 +1,5 @@
 import { addressText } from '@gregor/base'
-import { type Address, CommandError } from '@gregor/client'
+import { type Address, KafkaError } from '@gregor/client'
 import type { Session } from './session.ts'
 import { type AdminServer, adminServers } from './admin-port.ts'
 
@@ -26,7 +26,7 @@ export async function askLeaders<Answer extends LeaderReports<unknown>>(
     try {
       return await ask<Answer>(session, server, url)
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
       failures.push(error.message)
     }
   }
@@ -37,7 +37,7 @@ async function ask<Answer>({ httpGet, httpGetAsUser }: Session, server: AdminSer
   const { status, text } = await (httpGetAsUser?.(server, url) ?? httpGet(server.host, server.port, url, server.id))
   const answer = parsed(text)
   if (status === 200 && Array.isArray(answer.partitions)) return answer as Answer
-  throw new CommandError(
+  throw new KafkaError(
     `the admin server at ${addressText(server)} answers: ${answer.message ?? `HTTP status ${status}`}`
   )
 }

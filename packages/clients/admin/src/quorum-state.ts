@@ -1,4 +1,4 @@
-import { checked, type Cluster, CommandError } from '@gregor/client'
+import { checked, type Cluster, KafkaError } from '@gregor/client'
 import { DescribeQuorumApi, type ReplicaState } from '@gregor/protocol/messages/describe-quorum'
 
 interface QuorumMember {
@@ -32,7 +32,7 @@ export async function quorumState(cluster: Cluster): Promise<QuorumState> {
   })
   checked(answer.errorCode, 'the metadata quorum', answer.errorMessage)
   const quorum = answer.topics[0]?.partitions[0]
-  if (quorum === undefined) throw new CommandError('the broker returned nothing about the metadata quorum; see its log')
+  if (quorum === undefined) throw new KafkaError('the broker returned nothing about the metadata quorum; see its log')
   checked(quorum.errorCode, 'the metadata quorum', quorum.errorMessage)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum
   const end = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark

@@ -30,7 +30,7 @@ export interface Session extends ClientContext {
   ) => Promise<{ readonly status: number; readonly text: string }>
   /**
    * Calls a route of an admin server that checks rights, with the certificate and the login of `--command-config`. Rejects with a
-   * CommandError when it cannot be reached. Undefined inside a broker, where `httpGet` is in the name of the caller.
+   * KafkaError when it cannot be reached. Undefined inside a broker, where `httpGet` is in the name of the caller.
    */
   readonly httpGetAsUser?: (
     address: Address,

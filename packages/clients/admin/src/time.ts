@@ -1,4 +1,4 @@
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 
 const isoTime = /^(\d{4}-\d{2}(?:-\d{2})?)(?:[T ](\d{2}:\d{2}(?::\d{2}(?:[.,]\d+)?)?) ?(Z|[+-]\d{2}(?::?\d{2})?)?)?$/i
 
@@ -9,7 +9,7 @@ const isoTime = /^(\d{4}-\d{2}(?:-\d{2})?)(?:[T ](\d{2}:\d{2}(?::\d{2}(?:[.,]\d+
 export function parseTime(text: string): number {
   const value = /^\d{10,}$/.test(text) ? Number(text) : parseIso(text)
   if (Number.isNaN(value))
-    throw usageError(
+    throw new InvalidInputError(
       `${text} is not a valid time: expected ISO 8601, as in 2026-11-21T12:00:00Z or 2026-11-21T13:00+01:00 (UTC without a zone), or milliseconds since 1970`
     )
   return value
@@ -22,7 +22,7 @@ export const EARLIEST_PLAUSIBLE_MS = 1e11
 export function parseSearchTime(text: string): number {
   const time = parseTime(text)
   if (!/^\d+$/.test(text) || time === 0 || time >= EARLIEST_PLAUSIBLE_MS) return time
-  throw usageError(
+  throw new InvalidInputError(
     `${text} looks like an offset or like seconds, but a time is expected: ISO 8601, as in 2026-11-21T12:00:00Z, or milliseconds since 1970`
   )
 }

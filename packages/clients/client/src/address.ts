@@ -1,5 +1,5 @@
 import { parseAddress } from '@gregor/base'
-import { usageError } from './errors.ts'
+import { InvalidInputError } from './errors.ts'
 
 /** The address of a broker. */
 export interface Address {
@@ -12,7 +12,7 @@ export function parseBootstrap(text: string): Address[] {
   return text.split(',').map((part) => {
     const address = parseAddress(part.trim())
     if (address === undefined || address.host === '' || address.port === 0)
-      throw usageError(`--bootstrap ${text}: expected host:port[,host:port..], as in 127.0.0.1:9092`)
+      throw new InvalidInputError(`--bootstrap ${text}: expected host:port[,host:port..], as in 127.0.0.1:9092`)
     return address
   })
 }

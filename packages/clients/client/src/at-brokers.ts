@@ -1,4 +1,4 @@
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { Cluster } from './cluster.ts'
 
 /** Asks all live brokers at the same time. `missing` has a sentence for each that did not answer. */
@@ -10,7 +10,7 @@ export async function atBrokers<Item>(
   const answers = await Promise.all(
     Array.from((await cluster.brokers()).keys(), (id) =>
       ask(id).catch((error: unknown) => {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof KafkaError)) throw error
         missing.push(error.message)
         return []
       })

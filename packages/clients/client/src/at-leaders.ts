@@ -1,4 +1,4 @@
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
 import { byLeader, leadersOf } from './leaders.ts'
@@ -16,7 +16,7 @@ export async function atLeaders<Item extends TopicPartition>(
       try {
         await ask(await cluster.broker(leader), led)
       } catch (error) {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof KafkaError)) throw error
       }
     })
   )

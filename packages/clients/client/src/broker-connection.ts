@@ -1,7 +1,7 @@
 import { addressText } from '@gregor/base'
 import { type Api, decodeResponse, encodeRequest, ErrorCode } from '@gregor/protocol'
 import { ApiVersionsApi, type ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, VersionRange } from './connection.ts'
@@ -9,7 +9,7 @@ import type { Connection, VersionRange } from './connection.ts'
 /** Makes the frame of a request. */
 export type Encode = (correlationId: number) => readonly Buffer[]
 
-/** Carries frames to a broker and back. It rejects with a CommandError. */
+/** Carries frames to a broker and back. It rejects with a KafkaError. */
 export interface Wire {
   readonly clientId: string
   readonly open: boolean
@@ -42,7 +42,7 @@ function decoded<Message>(address: Address, decode: () => { readonly message: Me
   try {
     return decode().message
   } catch (cause) {
-    throw new CommandError(
+    throw new KafkaError(
       `${addressText(address)} does not answer in Kafka's protocol (is that a port for Kafka clients?)`,
       { cause }
     )
@@ -109,6 +109,6 @@ export class BrokerConnection implements Connection {
     if (served !== undefined && version >= least) return version
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new CommandError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`)
+    throw new KafkaError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`)
   }
 }

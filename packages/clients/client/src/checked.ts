@@ -1,5 +1,5 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 
 /** The error of a broker as one sentence: its own message if there is one, otherwise the meaning of the code. */
 export function answerText(code: number, message?: string | null): string {
@@ -7,22 +7,18 @@ export function answerText(code: number, message?: string | null): string {
   return `${(message ?? '').trim() || general} (${name})`
 }
 
-/** Throws a CommandError when `code` is an error; `what` names the request. */
+/** Throws a KafkaError when `code` is an error; `what` names the request. */
 export function checked(code: number, what: string, message?: string | null): void {
   if (code === ErrorCode.NONE) return
-  throw new CommandError(`${what}: ${answerText(code, message)}`, { errorCode: code })
+  throw new KafkaError(`${what}: ${answerText(code, message)}`, { code: code })
 }
-
-/** Whether a request that has failed is worth a retry: no broker answered, or its error passes. */
-export const isTemporary = ({ errorCode }: CommandError): boolean =>
-  errorCode === undefined || errorInfo(errorCode).retriable
 
 /** Undefined when the user lacks the right for what was asked. */
 export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
   try {
     return await asked
   } catch (error) {
-    if (error instanceof CommandError && refusals.has(error.errorCode)) return undefined
+    if (error instanceof KafkaError && refusals.has(error.code)) return undefined
     throw error
   }
 }

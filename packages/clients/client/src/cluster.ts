@@ -2,7 +2,7 @@ import { addressText, ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { MetadataApi, type MetadataResponse, type MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, Dial } from './connection.ts'
@@ -37,21 +37,21 @@ export class Cluster {
   /** A connection to any broker: the first of the bootstrap list that answers, or of the brokers that it named. */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
-    const failures: CommandError[] = []
+    const failures: KafkaError[] = []
     for (const address of [...this.#bootstrap, ...(this.#brokers?.values() ?? [])]) {
       try {
         this.#any = await this.at(address)
         return this.#any
       } catch (error) {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof KafkaError)) throw error
         failures.push(error)
       }
     }
     const said = [...new Set(failures.map(({ message }) => message))].join('; ')
-    if (this.#advice !== undefined) throw new CommandError(`${said}; ${this.#advice}`)
+    if (this.#advice !== undefined) throw new KafkaError(`${said}; ${this.#advice}`)
     // Something runs there when it closes the connection or answers in another protocol.
     const running = failures.some(({ message }) => message.includes('a port for Kafka clients'))
-    throw new CommandError(
+    throw new KafkaError(
       running
         ? `${said}; --bootstrap or GREGOR_BOOTSTRAP names other brokers`
         : `${said}; is the cluster running? \`npm start\` starts one on this machine; --bootstrap or GREGOR_BOOTSTRAP names another`
@@ -91,7 +91,7 @@ export class Cluster {
   async #endpoint(id: number): Promise<BrokerEndpoint> {
     const endpoint = (await this.brokers()).get(id) ?? (await this.refresh()).get(id)
     if (endpoint === undefined)
-      throw new CommandError(`broker ${id} is not in the cluster's metadata: it is down or does not exist`)
+      throw new KafkaError(`broker ${id} is not in the cluster's metadata: it is down or does not exist`)
     return endpoint
   }
 
@@ -123,7 +123,7 @@ export class Cluster {
     return metadata
   }
 
-  /** Metadata of one topic; throws a CommandError when it does not exist. */
+  /** Metadata of one topic; throws a KafkaError when it does not exist. */
   async topic(name: string): Promise<MetadataResponseTopic> {
     const { topics } = await this.metadata([name])
     const topic = topics[0]
@@ -150,7 +150,7 @@ export class Cluster {
         { min: 4 }
       )
       const found = answer.coordinators[0]
-      if (found === undefined) throw new CommandError(`group ${group}: the broker named no coordinator`)
+      if (found === undefined) throw new KafkaError(`group ${group}: the broker named no coordinator`)
       if (found.errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE && triesLeft > 0) {
         await pause(250)
         continue
@@ -173,8 +173,8 @@ export class Cluster {
   }
 }
 
-export const unknownTopic = (name: string): CommandError =>
-  new CommandError(
+export const unknownTopic = (name: string): KafkaError =>
+  new KafkaError(
     `topic ${name} does not exist; \`gregor topics list\` lists all topics, \`gregor topics create ${name}\` creates it`,
-    { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
+    { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
   )

@@ -17,7 +17,7 @@ export interface Connection {
   /** False when the connection has ended. */
   readonly open: boolean
   /**
-   * Rejects with a CommandError when the broker supports no such version, when the connection ends, or after the timeout.
+   * Rejects with a KafkaError when the broker supports no such version, when the connection ends, or after the timeout.
    * `extraMs` is added to the timeout, for a request that the broker may delay.
    */
   request<Request, RequestInput, Response, ResponseInput>(
@@ -34,5 +34,5 @@ export interface Connection {
   close(): void
 }
 
-/** Connects and requests the supported versions. Rejects with a CommandError that names the address. */
+/** Connects and requests the supported versions. Rejects with a KafkaError that names the address. */
 export type Dial = (address: Address) => Promise<Connection>

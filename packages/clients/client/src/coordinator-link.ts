@@ -1,6 +1,6 @@
 import { addressText } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { ClientContext } from './context.ts'
 import type { Connection } from './connection.ts'
 
@@ -37,8 +37,8 @@ export class CoordinatorLink {
     const { cluster, pause } = this.#session
     const connection = await cluster.coordinator(this.#group, pause)
     if (!connection.served.has(this.#need.apiKey))
-      throw new CommandError(`${addressText(connection.address)} ${this.#need.lack}`, {
-        errorCode: ErrorCode.UNSUPPORTED_VERSION
+      throw new KafkaError(`${addressText(connection.address)} ${this.#need.lack}`, {
+        code: ErrorCode.UNSUPPORTED_VERSION
       })
     return (this.#connection = connection)
   }
@@ -59,7 +59,7 @@ export class CoordinatorLink {
     this.#trouble ??= { sinceMs: nowMs, told: false }
     const lastedMs = nowMs - this.#trouble.sinceMs
     if (lastedMs > COORDINATOR_PATIENCE_MS && !waitsForEver)
-      throw new CommandError(`group ${this.#group} has no available coordinator: ${why}`)
+      throw new KafkaError(`group ${this.#group} has no available coordinator: ${why}`)
     if (lastedMs > QUIET_MS && !this.#trouble.told) {
       this.#trouble.told = true
       this.#session.remark(`group ${this.#group}: the coordinator does not answer (${why}); retrying`)

@@ -1,31 +1,28 @@
-/** How the command ends: success, a failure, or an invalid command line. */
-export const ExitCode = { ok: 0, failed: 1, usage: 2 } as const
-export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode]
+import { errorInfo } from '@gregor/protocol'
 
-/** A failure that is reported in one line: what happened, and the next step. Never shown with a stack trace. */
-export class CommandError extends Error {
-  readonly exitCode: ExitCode
-  /** Kafka's error code, where a broker has refused something. */
-  readonly errorCode: number | undefined
+/** An expected failure of a request or an operation. Front ends show its message without a stack trace. */
+export class KafkaError extends Error {
+  override readonly name: string = 'KafkaError'
+  /** The Kafka error code. Undefined if no broker returned one, for example after a connection failure. */
+  readonly code: number | undefined
+  /** Whether another attempt may succeed. By default, true for Kafka's retriable codes and for failures without a code. */
+  readonly retriable: boolean
 
   constructor(
     message: string,
-    options: { readonly exitCode?: ExitCode; readonly errorCode?: number; readonly cause?: unknown } = {}
+    options: { readonly code?: number | undefined; readonly retriable?: boolean; readonly cause?: unknown } = {}
   ) {
     super(message, { cause: options.cause })
-    this.name = 'CommandError'
-    this.exitCode = options.exitCode ?? ExitCode.failed
-    this.errorCode = options.errorCode
+    this.code = options.code
+    this.retriable = options.retriable ?? (options.code === undefined || errorInfo(options.code).retriable)
   }
 }
 
-/** The command line is invalid: exit code 2. */
-export const usageError = (message: string): CommandError => new CommandError(message, { exitCode: ExitCode.usage })
+/** The caller passed an invalid argument or setting. */
+export class InvalidInputError extends KafkaError {
+  override readonly name = 'InvalidInputError'
 
-/** A line of the input is too long. */
-export class LongLineError extends CommandError {
-  /** `line` is counted from 1. */
-  constructor(line: number, bytesMax: number) {
-    super(`line ${line} has more than ${bytesMax} bytes`)
+  constructor(message: string) {
+    super(message, { retriable: false })
   }
 }

@@ -3,13 +3,13 @@ export { type Address, parseBootstrap } from './address.ts'
 export { atBrokers } from './at-brokers.ts'
 export { atLeaders } from './at-leaders.ts'
 export { BrokerConnection, type Encode, handshake, type Wire } from './broker-connection.ts'
-export { answerText, checked, ifAllowed, isTemporary } from './checked.ts'
+export { answerText, checked, ifAllowed } from './checked.ts'
 export { Cluster, unknownTopic } from './cluster.ts'
 export type { Connection } from './connection.ts'
 export { type Assignment, GroupMember, type MemberOptions } from './consumer/group-member.ts'
 export { failureText, type Fetched, PartitionReader } from './consumer/reader.ts'
 export type { ClientContext } from './context.ts'
-export { CommandError, ExitCode, LongLineError, usageError } from './errors.ts'
+export { InvalidInputError, KafkaError } from './errors.ts'
 export {
   DECOMPRESSED_BYTES_MAX,
   type FetchedPartition,

@@ -1,6 +1,5 @@
-import { CommandError } from './errors.ts'
+import { KafkaError } from './errors.ts'
 import type { ClientContext } from './context.ts'
-import { isTemporary } from './checked.ts'
 import { COORDINATOR_PATIENCE_MS, RETRY_PAUSE_MS } from './coordinator-link.ts'
 
 /** Repeats requests while a coordinator or a leader is not ready, as in a cluster whose internal topics are just being made. */
@@ -14,7 +13,7 @@ export async function patiently<Answer>(
       return await ask()
     } catch (error) {
       // Without a code, no broker was reached: the user is told at once.
-      const passes = error instanceof CommandError && error.errorCode !== undefined && isTemporary(error)
+      const passes = error instanceof KafkaError && error.code !== undefined && error.retriable
       if (!passes || stopping.aborted || clock.monotonicMs() > endMs) throw error
     }
     await pause(RETRY_PAUSE_MS)

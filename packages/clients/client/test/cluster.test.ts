@@ -3,7 +3,7 @@ import { addressText } from '@gregor/base'
 import type { Address } from '../src/address.ts'
 import { Cluster } from '../src/cluster.ts'
 import type { Connection } from '../src/connection.ts'
-import { CommandError } from '../src/errors.ts'
+import { KafkaError } from '../src/errors.ts'
 
 interface FakeConnection extends Connection {
   open: boolean
@@ -16,13 +16,13 @@ function fakeNet(...up: readonly string[]) {
   const dial = (address: Address): Promise<Connection> => {
     const name = addressText(address)
     dialled.push(name)
-    if (!up.includes(name)) return Promise.reject(new CommandError(`nothing listens at ${name}`))
+    if (!up.includes(name)) return Promise.reject(new KafkaError(`nothing listens at ${name}`))
     const connection: FakeConnection = {
       address,
       served: new Map(),
       features: {},
       open: true,
-      request: () => Promise.reject(new CommandError('not asked for here')),
+      request: () => Promise.reject(new KafkaError('not asked for here')),
       send: () => Promise.resolve(),
       close() {
         connection.open = false

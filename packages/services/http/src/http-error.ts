@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import { CommandError, ExitCode } from '@gregor/client'
+import { InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type Answer, json } from './answer.ts'
 import type { Headers } from './message.ts'
@@ -51,9 +51,9 @@ export function statusOf(errorCode: number): number {
 /** What the client is told of anything that a handler throws. */
 export function httpErrorOf(cause: unknown): HttpError {
   if (cause instanceof HttpError) return cause
-  if (!(cause instanceof CommandError)) return new HttpError(500, asError(cause).message, { cause })
-  if (cause.errorCode !== undefined) return new HttpError(statusOf(cause.errorCode), cause.message, { cause })
-  return new HttpError(cause.exitCode === ExitCode.usage ? 400 : 503, cause.message, { cause })
+  if (!(cause instanceof KafkaError)) return new HttpError(500, asError(cause).message, { cause })
+  if (cause.code !== undefined) return new HttpError(statusOf(cause.code), cause.message, { cause })
+  return new HttpError(cause instanceof InvalidInputError ? 400 : 503, cause.message, { cause })
 }
 
 export function errorBody({ code, message }: HttpError): { readonly error_code: number; readonly message: string } {

@@ -1,4 +1,4 @@
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { HttpError, httpErrorOf } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 
@@ -51,9 +51,9 @@ export function refusal(code: RestCode, message: string): HttpError {
 
 /** What the client is told of a failure, with Confluent's code. Anything but a refusal is a bug, and is thrown again. */
 export function restErrorOf(cause: unknown): HttpError {
-  if (!(cause instanceof HttpError || cause instanceof CommandError)) throw cause
+  if (!(cause instanceof HttpError || cause instanceof KafkaError)) throw cause
   const error = httpErrorOf(cause)
-  const code = codeFor(error.status, cause instanceof CommandError ? cause.errorCode : undefined)
+  const code = codeFor(error.status, cause instanceof KafkaError ? cause.code : undefined)
   return code === undefined ? error : refusal(code, error.message)
 }
 

@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import { CommandError, isTemporary } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 
 /** How long a request waits for a leader or a coordinator before it fails with 503. */
@@ -16,8 +16,7 @@ export async function retrying<Value>(
     try {
       return await attempt()
     } catch (error) {
-      const passes =
-        error instanceof CommandError && (isTemporary(error) || error.errorCode === ErrorCode.STALE_MEMBER_EPOCH)
+      const passes = error instanceof KafkaError && (error.retriable || error.code === ErrorCode.STALE_MEMBER_EPOCH)
       if (!passes || stopping.aborted || clock.monotonicMs() > deadline) throw error
     }
     await pause(RETRY_PAUSE_MS)

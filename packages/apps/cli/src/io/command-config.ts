@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { asError } from '@gregor/base'
-import { ClientTls, type SaslLogin, saslLogin, usageError } from '@gregor/client'
+import { ClientTls, InvalidInputError, type SaslLogin, saslLogin } from '@gregor/client'
 import { type BrokerConfigValues, parseBrokerConfig, parseProperties, securityProtocols } from '@gregor/config'
 import { loadCertificates, StoreError, tlsParameters } from '@gregor/tls'
 
@@ -22,12 +22,12 @@ const hostKey = 'ssl.endpoint.identification.algorithm'
  */
 export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   const text = await readFile(file, 'utf8').catch((cause: unknown) => {
-    throw usageError(`--command-config ${file} cannot be read: ${asError(cause).message}`)
+    throw new InvalidInputError(`--command-config ${file} cannot be read: ${asError(cause).message}`)
   })
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
   const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
   if (!isSecurityProtocol(protocol)) {
-    throw usageError(
+    throw new InvalidInputError(
       `${file}: there is no security.protocol ${protocol}; protocols are ${securityProtocols.join(', ')}`
     )
   }
@@ -39,7 +39,7 @@ export async function readCommandConfig(file: string): Promise<ClientSecurity> {
     const tls = new ClientTls(tlsParameters(certificates, values), { checksHost: settings.get(hostKey) !== '' })
     return { tls, sasl }
   } catch (error) {
-    if (error instanceof StoreError) throw usageError(`${file}: ${error.message}`)
+    if (error instanceof StoreError) throw new InvalidInputError(`${file}: ${error.message}`)
     throw error
   }
 }
@@ -50,9 +50,12 @@ function tlsValues(file: string, settings: ReadonlyMap<string, string>): BrokerC
     new Map([...settings].filter(([key]) => key.startsWith('ssl.')))
   )
   const [problem] = problems
-  if (problem !== undefined) throw usageError(`${file}: ${problem.key}=${problem.value}: allowed is ${problem.allowed}`)
+  if (problem !== undefined)
+    throw new InvalidInputError(`${file}: ${problem.key}=${problem.value}: allowed is ${problem.allowed}`)
   const [stranger] = unknown
   if (stranger === undefined) return config.values
   const { key, nearest } = stranger
-  throw usageError(`${file}: there is no key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
+  throw new InvalidInputError(
+    `${file}: there is no key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`
+  )
 }

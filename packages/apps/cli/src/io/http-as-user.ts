@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type IncomingMessage, request as send } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { addressText, asError, plainAddress } from '@gregor/base'
-import { type Address, CommandError, type DialOptions, openSocket } from '@gregor/client'
+import { type Address, type DialOptions, KafkaError, openSocket } from '@gregor/client'
 
 /** Calls a route of an admin server, as the user that the command is at the Kafka port. */
 export async function httpAsUser(
@@ -31,7 +31,7 @@ export async function httpAsUser(
     const [response] = (await once(request, 'response')) as [IncomingMessage]
     return { status: response.statusCode ?? 0, text: await text(response) }
   } catch (cause) {
-    throw new CommandError(`${addressText(address)} cannot be asked: ${asError(cause).message}`, { cause })
+    throw new KafkaError(`${addressText(address)} cannot be asked: ${asError(cause).message}`, { cause })
   } finally {
     socket.destroy()
   }

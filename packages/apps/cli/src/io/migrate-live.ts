@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { asError, parseAddress } from '@gregor/base'
 import type { Report, Session } from '@gregor/admin'
-import { Cluster, CommandError, dialWith, parseBootstrap, usageError } from '@gregor/client'
+import { Cluster, dialWith, InvalidInputError, parseBootstrap } from '@gregor/client'
+import { CommandError } from '../errors.ts'
 import { clientAddress } from '../commands/mirror/kafka-address.ts'
 import { migrateLive } from '../commands/mirror/mirror.ts'
 import { type ClusterOptions, securityOf } from './run.ts'
@@ -47,7 +48,7 @@ export async function runMigrateLive({ cluster: gregor, pause }: Session, option
 async function textOf(file: string | undefined): Promise<string> {
   if (file === undefined) return ''
   return readFile(file, 'utf8').catch((cause: unknown) => {
-    throw usageError(`${file} cannot be read: ${asError(cause).message}`)
+    throw new InvalidInputError(`${file} cannot be read: ${asError(cause).message}`)
   })
 }
 

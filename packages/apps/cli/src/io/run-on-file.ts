@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path'
-import { CommandError } from '@gregor/client'
 import { nodeFileSystem } from '@gregor/log'
+import { CommandError } from '../errors.ts'
 import type { DumpedFile } from '../commands/log/dumped-file.ts'
 
 export { nodeFileSystem }

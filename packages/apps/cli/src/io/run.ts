@@ -3,7 +3,8 @@ import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { asError } from '@gregor/base'
 import { linesOf, type Report, type Session } from '@gregor/admin'
-import { Cluster, CommandError, dialWith, ExitCode, parseBootstrap } from '@gregor/client'
+import { Cluster, dialWith, parseBootstrap } from '@gregor/client'
+import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
 import type { ClientSecurity } from './command-config.ts'
 import { httpDate } from './http-date.ts'
 import { httpGet } from './http-get.ts'
@@ -84,9 +85,9 @@ export async function run(
     await print(`${options.json === true ? JSON.stringify(report.json, undefined, 2) : report.text}\n`)
     return report.healthy === false ? ExitCode.failed : ExitCode.ok
   } catch (error) {
-    if (error instanceof CommandError) {
+    if (isExpected(error)) {
       console.error(`gregor: ${error.message}`)
-      return error.exitCode
+      return exitCodeOf(error)
     }
     if (process.env['GREGOR_TRACE'] !== undefined) throw error
     console.error(`gregor: ${asError(error).message} (unexpected; GREGOR_TRACE=1 shows the stack)`)

@@ -1,4 +1,4 @@
-import { checked, type Cluster, CommandError } from '@gregor/client'
+import { checked, type Cluster, KafkaError } from '@gregor/client'
 import { type Acl, AclPatternType, AclPermission } from '@gregor/metadata/acls'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
@@ -47,7 +47,7 @@ export async function removeAcls(
   options: AclOptions
 ): Promise<Report> {
   const removed = await deleteAcls(cluster, aclsOf(principal, operations, options))
-  if (removed.length === 0) throw new CommandError('there is no such ACL; `gregor acls list` lists all')
+  if (removed.length === 0) throw new KafkaError('there is no such ACL; `gregor acls list` lists all')
   return { json: { removed: removed.map(aclJson) }, text: `removed:\n${aclTable(removed)}` }
 }
 
@@ -64,7 +64,7 @@ export async function deleteAcls(cluster: Cluster, acls: readonly Acl[]): Promis
 }
 
 function checkedChange(errorCode: number, what: string, message: string | null): void {
-  if (errorCode === ErrorCode.SECURITY_DISABLED) throw new CommandError(`${what}. ${withoutAuthorizer}`)
+  if (errorCode === ErrorCode.SECURITY_DISABLED) throw new KafkaError(`${what}. ${withoutAuthorizer}`)
   checked(errorCode, what, message)
 }
 

@@ -1,4 +1,4 @@
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 import {
   type Acl,
   AclOperation,
@@ -38,7 +38,7 @@ export function resourceOf(options: ResourceOptions): NamedResource {
   )
   const [resource] = given
   if (resource === undefined || given.length > 1) {
-    throw usageError('name one resource: --topic, --group, --transactional-id or --cluster')
+    throw new InvalidInputError('name one resource: --topic, --group, --transactional-id or --cluster')
   }
   return resource
 }
@@ -51,7 +51,9 @@ export function operationOf(text: string): number {
   const plain = (word: string): string => word.replaceAll(/[-_]/g, '').toLowerCase()
   const found = operations.find(([name]) => plain(name) === plain(text))
   if (found === undefined) {
-    throw usageError(`operation ${text}: expected one of ${operations.map(([name]) => capital(name)).join(', ')}`)
+    throw new InvalidInputError(
+      `operation ${text}: expected one of ${operations.map(([name]) => capital(name)).join(', ')}`
+    )
   }
   return found[1]
 }

@@ -1,4 +1,4 @@
-import { CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import { KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { balanceReport } from '../controller-report.ts'
 import { copySizes } from '../moves/copy-sizes.ts'
@@ -122,7 +122,7 @@ export async function reasonsOfController(session: Session, id: number): Promise
       .filter(({ broker }) => broker === id)
       .map(({ topic, partition, text }) => ({ topic, partition, reason: text }))
   } catch (error) {
-    if (error instanceof CommandError) return []
+    if (error instanceof KafkaError) return []
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { count } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -62,7 +62,7 @@ async function follow(session: Session, id: number, watch: DrainWatch): Promise<
   let heardMs = movedMs
   while (!stopping.aborted) {
     const status = await watch.look().catch((error: unknown) => {
-      if (error instanceof CommandError && clock.monotonicMs() - heardMs < SILENT_MS) return undefined
+      if (error instanceof KafkaError && clock.monotonicMs() - heardMs < SILENT_MS) return undefined
       throw error
     })
     const nowMs = clock.monotonicMs()

@@ -1,4 +1,4 @@
-import { checked, type Cluster, CommandError } from '@gregor/client'
+import { checked, type Cluster, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
@@ -37,7 +37,7 @@ export async function setDraining(
   )
   const { errorCode, errorMessage } = responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }
   // The controller names each replica that has no place, and what would help.
-  if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new CommandError(errorMessage)
+  if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new KafkaError(errorMessage)
   checked(errorCode, `broker ${id}`, errorMessage)
 }
 

@@ -1,4 +1,4 @@
-import { checked, type Cluster, CommandError } from '@gregor/client'
+import { checked, type Cluster, KafkaError } from '@gregor/client'
 import { ApiKey } from '@gregor/protocol'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 
@@ -32,10 +32,10 @@ export async function knownBrokers(
   return { clusterId: answer.clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id) }
 }
 
-/** A registered broker; throws a CommandError that names the others. */
+/** A registered broker; throws a KafkaError that names the others. */
 export async function knownBroker(cluster: Cluster, id: number): Promise<KnownBroker> {
   const { brokers } = await knownBrokers(cluster)
   const found = brokers.find((broker) => broker.id === id)
   if (found !== undefined) return found
-  throw new CommandError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`)
+  throw new KafkaError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`)
 }

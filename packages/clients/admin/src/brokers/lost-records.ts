@@ -1,4 +1,4 @@
-import { byTopic, checked, type Cluster, CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import { byTopic, checked, type Cluster, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
@@ -97,7 +97,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
 
 /** Running brokers take the places of those that are down, as far as there are any. Partitions begin with different ones. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
-  if (running.length === 0) throw new CommandError('no other broker runs that could lead the partitions')
+  if (running.length === 0) throw new KafkaError('no other broker runs that could lead the partitions')
   const start = partition % running.length
   const free = [...running.slice(start), ...running.slice(0, start)]
   return replicas.map((broker) => free.shift() ?? broker)

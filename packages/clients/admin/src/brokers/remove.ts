@@ -1,4 +1,4 @@
-import { answerText, CommandError } from '@gregor/client'
+import { answerText, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
@@ -23,11 +23,11 @@ export async function removeBroker(session: Session, id: number, options: Remove
   const lost = broker.fenced ? await lostRecords(cluster, id) : []
   if (options.dryRun === true) return preview(broker, lost)
   if (options.acceptLoss !== true) {
-    if (lost.length > 0) throw new CommandError(refusal(id, lost))
+    if (lost.length > 0) throw new KafkaError(refusal(id, lost))
     return forget(session, id)
   }
   if (!broker.fenced) {
-    throw new CommandError(
+    throw new KafkaError(
       `broker ${id} runs, so nothing needs to be lost: \`gregor brokers drain ${id}\` moves all it has`
     )
   }
@@ -69,7 +69,7 @@ async function forget(session: Session, id: number): Promise<Report & { readonly
   const voter = members.find((member) => member.id === id)
   const connection = await cluster.any()
   const { errorCode, errorMessage } = await connection.request(UnregisterBrokerApi, { brokerId: id })
-  if (errorCode !== ErrorCode.NONE) throw new CommandError(errorMessage ?? answerText(errorCode))
+  if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorMessage ?? answerText(errorCode))
   const wasNoVoter = { json: { removed: id, wasVoter: false }, text: `Broker ${id} is removed.` }
   if (voter === undefined) return wasNoVoter
   // An observer may be recorded as a voter that has not caught up, as after `gregor recover-quorum`.
@@ -82,7 +82,7 @@ async function forget(session: Session, id: number): Promise<Report & { readonly
   if (answer.errorCode !== ErrorCode.NONE) {
     const command = `kafka-metadata-quorum.sh remove-controller --controller-id ${id} --controller-directory-id ${voter.directoryId}`
     const why = answerText(answer.errorCode, answer.errorMessage)
-    throw new CommandError(
+    throw new KafkaError(
       `broker ${id} is removed, but still counts as a voter on metadata: ${why}. Later, run ${command}`
     )
   }

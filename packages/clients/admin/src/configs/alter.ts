@@ -1,4 +1,4 @@
-import { answerText, checked, CommandError } from '@gregor/client'
+import { answerText, checked, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { Report } from '../report.ts'
@@ -66,6 +66,6 @@ async function requestChange(
     validateOnly: change.validateOnly === true
   })
   const answer = responses[0]
-  if (answer === undefined) throw new CommandError(`${resourceText(resource)}: the broker did not report a result`)
+  if (answer === undefined) throw new KafkaError(`${resourceText(resource)}: the broker did not report a result`)
   return answer
 }

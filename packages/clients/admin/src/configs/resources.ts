@@ -1,4 +1,4 @@
-import { checked, type Cluster, type Connection, usageError } from '@gregor/client'
+import { checked, type Cluster, type Connection, InvalidInputError } from '@gregor/client'
 import { DescribeConfigsApi, type DescribeConfigsResourceResult } from '@gregor/protocol/messages/describe-configs'
 
 export type ResourceKind = 'topic' | 'broker' | 'group'
@@ -50,7 +50,7 @@ export const resourceText = ({ kind, name }: Resource): string => `${kind} ${nam
 /** The broker to ask: a broker itself for its own configs, any for others. Throws when the name is invalid. */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
-  if (!/^\d{1,10}$/.test(name)) throw usageError(`broker ${name}: expected the id of a broker, or "default"`)
+  if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
   return cluster.broker(Number(name))
 }
 

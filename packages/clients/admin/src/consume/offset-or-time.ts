@@ -1,4 +1,4 @@
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 import { EARLIEST_PLAUSIBLE_MS } from '../time.ts'
 
 /** Smaller numbers are always offsets. */
@@ -20,14 +20,14 @@ export function meaningOf(number: number, spans: readonly OffsetSpan[]): 'offset
   if (number < EARLIEST_PLAUSIBLE_MS) {
     if (spans.some(({ end }) => number <= 2 * end)) return 'offset'
     const asSeconds = new Date(number * 1000).toISOString()
-    throw usageError(
+    throw new InvalidInputError(
       `${number} is far beyond the last offset, and as milliseconds it is before 1974; ${asOffset}, or ${asSeconds} if it is seconds since 1970`
     )
   }
   if (!spans.some(({ start, end }) => number >= start / 2 && number <= 2 * end)) return 'time'
   const time = new Date(number)
   if (!(time.getUTCFullYear() >= 2000 && time.getUTCFullYear() < 2100)) return 'offset'
-  throw usageError(
+  throw new InvalidInputError(
     `${number} can be an offset or a time in this topic; ${asOffset}, or ${time.toISOString()} for a time`
   )
 }

@@ -1,12 +1,12 @@
 import {
   checked,
-  CommandError,
   type FetchPosition,
+  InvalidInputError,
+  KafkaError,
   listOffsets,
   logPlace,
   partitionText,
-  type TopicPartition,
-  usageError
+  type TopicPartition
 } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { parseTime } from '../time.ts'
@@ -38,7 +38,7 @@ async function offsetIn(
   const [, prefix, digits] = /^(offset:)?(\d+)$/.exec(text) ?? []
   if (digits === undefined) return undefined
   const number = Number(digits)
-  if (!Number.isSafeInteger(number)) throw usageError(`${text} is too large for an offset or a time`)
+  if (!Number.isSafeInteger(number)) throw new InvalidInputError(`${text} is too large for an offset or a time`)
   if (prefix !== undefined || number <= SMALL_OFFSET_MAX) return number
   const starts = await offsetsAt(cluster, partitions, logPlace.earliest)
   const ends = await endOffsets(cluster, partitions)
@@ -69,7 +69,7 @@ export async function endOffsets(
   return found(partitions, await listOffsets(cluster, partitions, logPlace.latest, isolation))
 }
 
-/** The offsets in the order of the partitions; throws a CommandError for a partition without one. */
+/** The offsets in the order of the partitions; throws a KafkaError for a partition without one. */
 export function found(
   partitions: readonly TopicPartition[],
   answers: ReadonlyMap<string, { readonly offset: number; readonly errorCode: number }>
@@ -77,7 +77,7 @@ export function found(
   return partitions.map(({ topic, partition }) => {
     const name = partitionText({ topic, partition })
     const answer = answers.get(name)
-    if (answer === undefined) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
+    if (answer === undefined) throw new KafkaError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
     checked(answer.errorCode, name)
     return { topic, partition, offset: answer.offset }
   })

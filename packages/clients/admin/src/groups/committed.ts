@@ -4,8 +4,8 @@ import {
   byPlace,
   byTopic,
   checked,
-  CommandError,
   type Connection,
+  KafkaError,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
@@ -95,7 +95,7 @@ export async function fetchCommitted(
   }
 }
 
-/** Commits for a group without members; throws a CommandError that names the refused partitions and the reason. */
+/** Commits for a group without members; throws a KafkaError that names the refused partitions and the reason. */
 export async function commitOffsets(
   coordinator: Connection,
   group: string,
@@ -108,10 +108,9 @@ export async function commitOffsets(
     first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
       ? 'the group has members: stop its consumers first'
       : answerText(first.errorCode)
-  throw new CommandError(
-    `cannot commit offsets of group ${group} for ${refused.map(partitionText).join(', ')}: ${why}`,
-    { errorCode: first.errorCode }
-  )
+  throw new KafkaError(`cannot commit offsets of group ${group} for ${refused.map(partitionText).join(', ')}: ${why}`, {
+    code: first.errorCode
+  })
 }
 
 /** Commits in the name of a member or without one; resolves with the refused partitions. */

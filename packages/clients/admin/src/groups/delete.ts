@@ -1,4 +1,4 @@
-import { answerText, CommandError } from '@gregor/client'
+import { answerText, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import type { Report } from '../report.ts'
@@ -17,7 +17,7 @@ export async function deleteGroups({ cluster, pause }: Session, ids: readonly st
   }
   if (failures.length > 0) {
     const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
-    throw new CommandError(`${failures.join('; ')}${done}`)
+    throw new KafkaError(`${failures.join('; ')}${done}`)
   }
   return { json: { deleted }, text: `deleted: ${deleted.join(', ')}` }
 }

@@ -1,5 +1,5 @@
 import { addressText } from '@gregor/base'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { count, table } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -44,21 +44,21 @@ async function historyOf({ cluster, pause, httpGet }: Session, group: string): P
   const { id, host } = await cluster.coordinatorOf(group, pause)
   const port = await adminPort(cluster, id)
   if (port === undefined) {
-    throw new CommandError(
+    throw new KafkaError(
       `the history of group ${group} comes from the admin server of its coordinator, broker ${id}, which has no admin server (admin.port)`
     )
   }
   const path = `/groups/history?group=${encodeURIComponent(group)}`
   const { status, text } = await httpGet(host, port, path, id).catch((cause: unknown) => {
     const where = `${addressText({ host, port })}, the admin server of broker ${id}`
-    throw new CommandError(`${where}, cannot be reached from here; check admin.listener and admin.port`, { cause })
+    throw new KafkaError(`${where}, cannot be reached from here; check admin.listener and admin.port`, { cause })
   })
   const answer = parse(text)
   if (status === 200 && answer !== undefined) {
     return { ...(answer as Omit<GroupHistory, 'coordinator'>), coordinator: id }
   }
   const { error } = (answer ?? {}) as { readonly error?: string }
-  throw new CommandError(`group ${group}: broker ${id} did not return its history: ${error ?? `HTTP status ${status}`}`)
+  throw new KafkaError(`group ${group}: broker ${id} did not return its history: ${error ?? `HTTP status ${status}`}`)
 }
 
 function parse(text: string): unknown {

@@ -1,11 +1,4 @@
-import {
-  CommandError,
-  type Connection,
-  listOffsets,
-  logPlace,
-  partitionText,
-  type TopicPartition
-} from '@gregor/client'
+import { type Connection, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { found } from '../consume/start.ts'
@@ -78,9 +71,9 @@ async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest):
       const all = await offsetsOf(await cluster.coordinator(target.group, pause), target.group)
       const offsets = within(all, request.partitions ?? all)
       if (offsets.length > 0) return offsets
-      throw new CommandError(
+      throw new KafkaError(
         `group ${target.group} has no offsets${all.length > 0 ? ' in these partitions' : ''} to copy`,
-        { errorCode: ErrorCode.GROUP_ID_NOT_FOUND }
+        { code: ErrorCode.GROUP_ID_NOT_FOUND }
       )
     }
     case 'offsets':

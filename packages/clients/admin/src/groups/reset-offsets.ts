@@ -1,4 +1,4 @@
-import { type Cluster, CommandError, type TopicPartition, usageError } from '@gregor/client'
+import { type Cluster, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { table } from '../format/table.ts'
 import type { Report } from '../report.ts'
@@ -26,7 +26,7 @@ export interface ResetOptions {
 export async function resetOffsets(session: Session, group: string, options: ResetOptions): Promise<Report> {
   const target = targetOf(options)
   if ((options.topic === undefined) === (options.allTopics === undefined))
-    throw usageError('name the partitions with --topic or --all-topics')
+    throw new InvalidInputError('name the partitions with --topic or --all-topics')
   const { cluster, pause } = session
   const coordinator = await cluster.coordinator(group, pause)
   const isShare = options.share === true || (await findShareGroup(coordinator, group)) !== undefined
@@ -37,7 +37,7 @@ export async function resetOffsets(session: Session, group: string, options: Res
   const planned = await offsetChanges(session, { target, committed, partitions })
   if (planned.length === 0) {
     const next = target.kind === 'shift' ? ' to shift' : '; name a topic with --topic'
-    throw new CommandError(`group ${group} has no committed offsets${next}`)
+    throw new KafkaError(`group ${group} has no committed offsets${next}`)
   }
   const changes = planned.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
   const executed = options.execute === true
@@ -63,7 +63,7 @@ function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGro
   if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
   if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
   if (targets.length !== 1)
-    throw usageError(
+    throw new InvalidInputError(
       'name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
     )
   return targets[0]!
@@ -74,7 +74,7 @@ export async function namedPartitions(cluster: Cluster, positions: readonly stri
   const found = new Map<string, TopicPartition>()
   for (const position of positions) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(position)
-    if (match === null) throw usageError(`--topic ${position}: expected topic, or topic:0,1,..`)
+    if (match === null) throw new InvalidInputError(`--topic ${position}: expected topic, or topic:0,1,..`)
     const name = match[1]!
     const all = (await cluster.topic(name)).partitions
       .map(({ partitionIndex }) => partitionIndex)
@@ -82,8 +82,8 @@ export async function namedPartitions(cluster: Cluster, positions: readonly stri
     const wanted = match[2]?.split(',').map(Number) ?? all
     const missing = wanted.find((partition) => !all.includes(partition))
     if (missing !== undefined)
-      throw new CommandError(`topic ${name} has no partition ${missing}; it has ${all.length}, from 0`, {
-        errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      throw new KafkaError(`topic ${name} has no partition ${missing}; it has ${all.length}, from 0`, {
+        code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
       })
     for (const partition of wanted) found.set(`${name}-${partition}`, { topic: name, partition })
   }

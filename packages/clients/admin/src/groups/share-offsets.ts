@@ -3,8 +3,8 @@ import {
   byPlace,
   byTopic,
   checked,
-  CommandError,
   type Connection,
+  KafkaError,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
@@ -88,7 +88,7 @@ export async function alterShareOffsets(
     errorCode === ErrorCode.NON_EMPTY_GROUP
       ? 'the group has members: stop its workers first'
       : answerText(errorCode, errorMessage)
-  throw new CommandError(`cannot set the start offsets of group ${group}: ${why}`, { errorCode })
+  throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
 }
 
 /** The same at whichever broker coordinates the group. */

@@ -1,4 +1,4 @@
-import { checked, CommandError, type Connection } from '@gregor/client'
+import { checked, type Connection, KafkaError } from '@gregor/client'
 import { decodeVersioned, ErrorCode } from '@gregor/protocol'
 import {
   ConsumerProtocolAssignmentVersions,
@@ -29,15 +29,15 @@ export interface GroupState {
   readonly members: readonly GroupMember[]
 }
 
-/** The state of a group from its coordinator; throws a CommandError when the group does not exist. */
+/** The state of a group from its coordinator; throws a KafkaError when the group does not exist. */
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
   const group = await findAnyGroup(coordinator, id)
   if (group === undefined) throw unknownGroup(id)
   return group
 }
 
-export const unknownGroup = (id: string): CommandError =>
-  new CommandError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
+export const unknownGroup = (id: string): KafkaError =>
+  new KafkaError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
 
 /** A group of any type; undefined when it does not exist. */
 export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {

@@ -1,4 +1,4 @@
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import type { Session } from '../session.ts'
 import { adminPort } from '../admin-port.ts'
@@ -51,7 +51,7 @@ export async function factsOf(session: Session, broker: KnownBroker): Promise<Br
       ...(unready === undefined ? {} : { unready })
     }
   } catch (error) {
-    if (error instanceof CommandError) return { broker, failure: error.message }
+    if (error instanceof KafkaError) return { broker, failure: error.message }
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import { Gate } from '@gregor/base'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { count } from '../format/table.ts'
 import type { Session } from '../session.ts'
 import { allGroups } from '../groups/list.ts'
@@ -25,7 +25,7 @@ async function findingsOf(session: Session, group: string): Promise<Finding[]> {
   try {
     return queueFindings(await queueFacts(session, { group }))
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error
+    if (!(error instanceof KafkaError)) throw error
     return [remark(`group ${group} cannot be examined: ${error.message}`, `run \`gregor why --group ${group}\` later`)]
   }
 }

@@ -1,4 +1,4 @@
-import { type Cluster, CommandError, failedLeaderLogs, partitionText } from '@gregor/client'
+import { type Cluster, failedLeaderLogs, KafkaError, partitionText } from '@gregor/client'
 import { count } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -72,16 +72,16 @@ function unlessOutdated(check: Check, { isLeaderless }: QuorumCheck): Check {
 
 /** Brokers open their ports for clients only after they have registered, which takes a quorum. */
 function explainSilence(error: unknown): never {
-  if (!(error instanceof CommandError) || !error.message.includes('nothing listens')) throw error
+  if (!(error instanceof KafkaError) || !error.message.includes('nothing listens')) throw error
   const hint = `A broker that runs but waits for the quorum says so in its log and at /readyz. ${recoveryHint}`
-  throw new CommandError(`${error.message}. ${hint}`, { cause: error })
+  throw new KafkaError(`${error.message}. ${hint}`, { cause: error })
 }
 
 async function examineQuorum(cluster: Cluster): Promise<QuorumCheck> {
   try {
     return checkQuorum(await quorumState(cluster))
   } catch (error) {
-    if (error instanceof CommandError) return checkQuorum(undefined, error.message)
+    if (error instanceof KafkaError) return checkQuorum(undefined, error.message)
     throw error
   }
 }
@@ -130,7 +130,7 @@ async function drainOf(session: Session, broker: KnownBroker): Promise<DrainStat
     if (!(await isDraining(session.cluster, broker))) return undefined
     return await drainStatus(session, broker.id, () => reasonsOfController(session, broker.id))
   } catch (error) {
-    if (error instanceof CommandError) return undefined
+    if (error instanceof KafkaError) return undefined
     throw error
   }
 }

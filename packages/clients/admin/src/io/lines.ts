@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util'
-import { CommandError, LongLineError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
@@ -84,7 +84,7 @@ function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; reado
   const mark = marks.find(({ bytes }) => head.subarray(0, bytes.length).equals(bytes))
   if (mark === undefined) return { decoder: undefined, chunk: head }
   if (mark.encoding === 'utf-32') {
-    throw new CommandError(
+    throw new KafkaError(
       'the input is UTF-32, which is not supported: convert it to UTF-8 (`iconv -f UTF-32 -t UTF-8`)'
     )
   }
@@ -97,6 +97,13 @@ function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))
   } catch (cause) {
-    throw new CommandError(`the input begins as ${decoder.encoding.toUpperCase()}, but is not valid`, { cause })
+    throw new KafkaError(`the input begins as ${decoder.encoding.toUpperCase()}, but is not valid`, { cause })
+  }
+}
+
+export class LongLineError extends KafkaError {
+  /** `line` is 1-based. */
+  constructor(line: number, bytesMax: number) {
+    super(`line ${line} has more than ${bytesMax} bytes`)
   }
 }

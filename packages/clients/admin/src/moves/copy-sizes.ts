@@ -1,4 +1,4 @@
-import { type Cluster, CommandError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { type Cluster, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import { bytesToCopy } from '@gregor/metadata'
 
 /** How much of a log with so many local bytes a new replica copies. */
@@ -8,7 +8,7 @@ export type CopySizes = (partition: TopicPartition, localBytes: number) => numbe
 export async function copySizes(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<CopySizes> {
   const ask = async (some: readonly TopicPartition[], place: number) => {
     const answers = await listOffsets(cluster, some, place).catch((error: unknown) => {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
     })
     return (partition: TopicPartition): number => answers?.get(partitionText(partition))?.offset ?? -1
   }

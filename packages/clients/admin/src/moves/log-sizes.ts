@@ -1,4 +1,4 @@
-import { type Cluster, CommandError, partitionText, type TopicPartition } from '@gregor/client'
+import { type Cluster, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import { logDirsOf } from '../log-dirs.ts'
 
 /** The size of a partition's log on a broker; undefined when it has none, or cannot be asked. */
@@ -23,7 +23,7 @@ export async function logSizes(
           for (const [name, bytes] of logs) sizes.set(`${broker} ${name}`, bytes)
         }
       } catch (error) {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof KafkaError)) throw error
       }
     })
   )

@@ -1,4 +1,4 @@
-import { CommandError, type Connection, ifAllowed, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { type Connection, ifAllowed, KafkaError, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { applyConfigs } from '../configs/alter.ts'
@@ -39,8 +39,8 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
 export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
   const state = await findAnyGroup(coordinator, group)
   if (state === undefined || state.type === 'share') return state !== undefined
-  throw new CommandError(`group ${group} is a consumer group; a queue needs a group of another name`, {
-    errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+  throw new KafkaError(`group ${group} is a consumer group; a queue needs a group of another name`, {
+    code: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
   })
 }
 
@@ -68,7 +68,7 @@ export async function startAtOldest(
     await setStartOffsets(session, group, await offsetsAt(session.cluster, partitions, logPlace.earliest))
     return true
   } catch (error) {
-    if (error instanceof CommandError && error.errorCode === ErrorCode.NON_EMPTY_GROUP) return false
+    if (error instanceof KafkaError && error.code === ErrorCode.NON_EMPTY_GROUP) return false
     throw error
   }
 }

@@ -1,4 +1,4 @@
-import { CommandError, type FetchPosition, logPlace, PartitionReader, partitionText, patiently } from '@gregor/client'
+import { type FetchPosition, KafkaError, logPlace, PartitionReader, partitionText, patiently } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { endOffsets, offsetsAt } from '../consume/start.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
@@ -38,7 +38,7 @@ export class Mailbox {
     if (topic === undefined) {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
-      throw new CommandError(
+      throw new KafkaError(
         `group ${group} keeps no dead letters; \`gregor queue setup\` with --dead-letters TOPIC changes that`
       )
     }

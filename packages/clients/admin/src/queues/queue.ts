@@ -1,4 +1,4 @@
-import { type Cluster, CommandError, ifAllowed, type TopicPartition, usageError } from '@gregor/client'
+import { type Cluster, ifAllowed, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { type ConfigEntry, configsOf, type Resource, resourceText } from '../configs/resources.ts'
 
@@ -9,8 +9,9 @@ export interface Queue {
 }
 
 export function queueOf(topics: readonly string[], group: string | undefined): Queue {
-  if (group === '') throw usageError('--group needs a name')
-  if (group === undefined && topics.length > 1) throw usageError('a queue of several topics needs a name: add --group')
+  if (group === '') throw new InvalidInputError('--group needs a name')
+  if (group === undefined && topics.length > 1)
+    throw new InvalidInputError('a queue of several topics needs a name: add --group')
   return { group: group ?? topics[0]!, topics }
 }
 
@@ -24,7 +25,7 @@ export async function findPartitions(cluster: Cluster, topic: string): Promise<T
     const { partitions } = await cluster.topic(topic)
     return partitions.map((_, partition) => ({ topic, partition }))
   } catch (error) {
-    if (error instanceof CommandError && error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined
+    if (error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined
     throw error
   }
 }
@@ -32,8 +33,8 @@ export async function findPartitions(cluster: Cluster, topic: string): Promise<T
 export async function partitionsOfQueue(cluster: Cluster, topic: string): Promise<TopicPartition[]> {
   const partitions = await findPartitions(cluster, topic)
   if (partitions !== undefined) return partitions
-  throw new CommandError(`topic ${topic} does not exist; \`gregor queue setup ${topic}\` creates it as a queue`, {
-    errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  throw new KafkaError(`topic ${topic} does not exist; \`gregor queue setup ${topic}\` creates it as a queue`, {
+    code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   })
 }
 

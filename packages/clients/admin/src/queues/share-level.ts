@@ -1,4 +1,4 @@
-import { type Cluster, CommandError } from '@gregor/client'
+import { type Cluster, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 
 export const shareFeature = 'share.version'
@@ -12,10 +12,10 @@ export const shareLevelOf = async (cluster: Cluster): Promise<number> =>
 /** While they are off, brokers answer as if no share group existed. */
 export async function requireShareGroups(cluster: Cluster): Promise<void> {
   if ((await shareLevelOf(cluster)) >= ShareLevel.groups) return
-  throw new CommandError(
+  throw new KafkaError(
     'share groups are off in this cluster; `gregor queue enable` turns them on when all brokers are upgraded',
     {
-      errorCode: ErrorCode.UNSUPPORTED_VERSION
+      code: ErrorCode.UNSUPPORTED_VERSION
     }
   )
 }

@@ -1,4 +1,4 @@
-import { type Cluster, CommandError } from '@gregor/client'
+import { type Cluster, KafkaError } from '@gregor/client'
 import { brokerValues } from '../broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
@@ -9,7 +9,7 @@ export async function undeletable(
 ): Promise<{ readonly topics: readonly string[]; readonly forMs: number } | undefined> {
   const resources = names.map((name) => ({ kind: 'topic', name }) as const)
   const configs = await configsOf(cluster, resources, ['remote.storage.enable']).catch((error: unknown) => {
-    if (!(error instanceof CommandError)) throw error
+    if (!(error instanceof KafkaError)) throw error
   })
   const tiered = resources.filter((resource) => configs?.get(resourceText(resource))?.[0]?.value === 'true')
   if (tiered.length === 0) return undefined

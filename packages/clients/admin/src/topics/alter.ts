@@ -1,4 +1,4 @@
-import { checked, CommandError, usageError } from '@gregor/client'
+import { checked, InvalidInputError, KafkaError } from '@gregor/client'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -18,7 +18,7 @@ export async function alterTopic(session: Session, name: string, options: AlterT
   const change = { set: options.config ?? {}, unset: options.deleteConfig ?? [] }
   const configs = Object.keys(change.set).length + change.unset.length
   if (partitions === undefined && configs === 0)
-    throw usageError('nothing to change: use --partitions, --config or --delete-config')
+    throw new InvalidInputError('nothing to change: use --partitions, --config or --delete-config')
   const topic = await session.cluster.topic(name)
   const done: string[] = []
   if (configs > 0) {
@@ -44,6 +44,6 @@ async function addPartitions({ cluster }: Session, name: string, total: number):
     { extraMs: PARTITIONS_MS }
   )
   const result = results[0]
-  if (result === undefined) throw new CommandError(`topic ${name}: the broker did not report a result`)
+  if (result === undefined) throw new KafkaError(`topic ${name}: the broker did not report a result`)
   checked(result.errorCode, `the partitions of topic ${name} were not changed`, result.errorMessage)
 }

@@ -1,4 +1,4 @@
-import { checked, CommandError } from '@gregor/client'
+import { checked, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { count } from '../format/table.ts'
@@ -36,10 +36,10 @@ export async function createTopic({ cluster }: Session, name: string, options: C
     { min: 5, extraMs: CREATION_MS }
   )
   const created = topics[0]
-  if (created === undefined) throw new CommandError(`topic ${name}: the broker did not report a result`)
+  if (created === undefined) throw new KafkaError(`topic ${name}: the broker did not report a result`)
   if (created.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
-    throw new CommandError(`topic ${name} already exists; \`gregor topics alter ${name}\` changes it`, {
-      errorCode: created.errorCode
+    throw new KafkaError(`topic ${name} already exists; \`gregor topics alter ${name}\` changes it`, {
+      code: created.errorCode
     })
   checked(created.errorCode, `topic ${name} was not created`, created.errorMessage)
   const dryRun = options.dryRun === true

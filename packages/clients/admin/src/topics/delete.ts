@@ -1,5 +1,5 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { answerText, CommandError, unknownTopic } from '@gregor/client'
+import { answerText, KafkaError, unknownTopic } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { duration } from '../format/units.ts'
@@ -28,7 +28,7 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
     )
   if (failures.length > 0) {
     const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
-    throw new CommandError(`${failures.join('; ')}${done}`)
+    throw new KafkaError(`${failures.join('; ')}${done}`)
   }
   const text = `deleted: ${deleted.join(', ')}`
   if (kept === undefined) return { json: { deleted }, text }

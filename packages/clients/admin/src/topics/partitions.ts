@@ -29,7 +29,7 @@ export interface TopicState {
   readonly partitions: readonly PartitionState[]
 }
 
-/** Topics with the state of their partitions; throws a CommandError when one does not exist. */
+/** Topics with the state of their partitions; throws a KafkaError when one does not exist. */
 export async function topicStates(cluster: Cluster, names: readonly string[]): Promise<TopicState[]> {
   const connection = await cluster.any()
   if (connection.served.has(ApiKey.DescribeTopicPartitions)) return describeByPages(cluster, names)

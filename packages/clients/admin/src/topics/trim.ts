@@ -1,11 +1,11 @@
 import {
   answerText,
   byLeader,
-  CommandError,
+  InvalidInputError,
+  KafkaError,
   leadersOf,
   partitionText,
-  type TopicPartition,
-  usageError
+  type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
@@ -33,9 +33,9 @@ export async function trimTopic({ cluster }: Session, topic: string, options: Tr
     .filter(({ partition }) => options.partition === undefined || partition === options.partition)
     .toSorted((a, b) => a.partition - b.partition)
   if (partitions.length === 0)
-    throw new CommandError(`topic ${topic} has no partition ${options.partition}; it has ${all.length}, from 0`)
+    throw new KafkaError(`topic ${topic} has no partition ${options.partition}; it has ${all.length}, from 0`)
   if (options.before !== 'latest' && partitions.length > 1)
-    throw usageError('offsets differ between partitions: name one with --partition, or use --before latest')
+    throw new InvalidInputError('offsets differ between partitions: name one with --partition, or use --before latest')
   const offset = options.before === 'latest' ? HIGH_WATERMARK : options.before
   const leaders = await leadersOf(cluster, partitions)
   const starts = new Map<number, number>()
@@ -57,7 +57,7 @@ export async function trimTopic({ cluster }: Session, topic: string, options: Tr
     }
   }
   await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
-  if (failures.length > 0) throw new CommandError(failures.join('; '))
+  if (failures.length > 0) throw new KafkaError(failures.join('; '))
   const trimmed = partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null }))
   return {
     json: { topic, partitions: trimmed },

@@ -1,4 +1,4 @@
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { saltPassword, type ScramMechanism, scramMechanisms, scramSalt } from '@gregor/protocol'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -13,7 +13,7 @@ export interface AddUserOptions {
 export async function addUser(session: Session, name: string, options: AddUserOptions): Promise<Report> {
   const { mechanism, iterations } = options
   const password = await session.secret(`password of ${name}: `)
-  if (password === '') throw new CommandError('the password is empty: type it, or pass it on standard input')
+  if (password === '') throw new KafkaError('the password is empty: type it, or pass it on standard input')
   await setPassword(session, { name, password }, [{ mechanism, iterations }])
   return { json: { user: name, mechanism, iterations }, text: `${name} can log in by ${mechanism}` }
 }

@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { type Address, CommandError, ifAllowed, partitionText } from '@gregor/client'
+import { type Address, ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import { count } from '../format/table.ts'
 import { duration } from '../format/units.ts'
 import type { Session } from '../session.ts'
@@ -35,7 +35,7 @@ export async function queueFacts(session: Session, question: ReportQuestion, adm
   const coordinator = await cluster.coordinator(group, pause)
   const state = await groupState(coordinator, group)
   if (state.type !== 'share')
-    throw new CommandError(
+    throw new KafkaError(
       `group ${group} is a consumer group, not a queue; \`gregor groups describe ${group}\` shows it`
     )
   const offsets = (await shareOffsets(coordinator, group)).filter(

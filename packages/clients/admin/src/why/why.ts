@@ -1,4 +1,4 @@
-import { type Address, type Cluster, CommandError, failedLeaderLogs, usageError } from '@gregor/client'
+import { type Address, type Cluster, failedLeaderLogs, InvalidInputError, KafkaError } from '@gregor/client'
 import { list, table } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
@@ -35,7 +35,7 @@ export async function explainPartition(
   const [described] = await topicStates(cluster, [topic])
   const state = described?.partitions.find((candidate) => candidate.partition === partition)
   if (state === undefined)
-    throw new CommandError(
+    throw new KafkaError(
       `topic ${topic} has no partition ${partition}; it has ${described?.partitions.length ?? 0}, from 0`
     )
   const { brokers } = await knownBrokers(cluster)
@@ -105,7 +105,7 @@ function withGrowth(
 /** The partition follows the last dash, because topic names may contain dashes. */
 export function parseName(name: string): { readonly topic: string; readonly partition: number } {
   const match = /^(.+)-(\d{1,9})$/.exec(name)
-  if (match === null) throw usageError(`${name}: expected topic and partition, as in orders-0`)
+  if (match === null) throw new InvalidInputError(`${name}: expected topic and partition, as in orders-0`)
   return { topic: match[1]!, partition: Number(match[2]) }
 }
 
@@ -131,7 +131,7 @@ async function ask(
       ...(move === undefined ? {} : { move })
     }
   } catch (error) {
-    if (error instanceof CommandError) return { unreachable: error.message, offlineDirs: [] }
+    if (error instanceof KafkaError) return { unreachable: error.message, offlineDirs: [] }
     throw error
   }
 }

@@ -4,10 +4,10 @@ import {
   ConsumerGroupHeartbeatApi,
   type ConsumerGroupHeartbeatResponse
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import { answerText, isTemporary } from '../checked.ts'
+import { answerText } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import { CoordinatorLink, COORDINATOR_PATIENCE_MS, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** How long the other members wait for this one to release partitions; then it is removed. */
@@ -123,7 +123,7 @@ export class GroupMember {
 
   /**
    * Sends a request in the name of the member, and retries temporary errors. Returns undefined when the member was removed
-   * since that incarnation: its heartbeat notices that, and joins again. Rejects with a CommandError that begins with `what`.
+   * since that incarnation: its heartbeat notices that, and joins again. Rejects with a KafkaError that begins with `what`.
    */
   async ask<Answer>(
     { what, incarnation }: { readonly what: string; readonly incarnation: number },
@@ -145,7 +145,7 @@ export class GroupMember {
       }
       const patienceMs = stopping.aborted ? LEAVE_TIMEOUT_MS : COORDINATOR_PATIENCE_MS
       if (!said.passes || clock.monotonicMs() - since > patienceMs)
-        throw new CommandError(`${what}: ${said.why}`, { errorCode: said.errorCode })
+        throw new KafkaError(`${what}: ${said.why}`, { code: said.errorCode })
       if (said.errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
       else this.#coordinator.forget()
       await pause(RETRY_PAUSE_MS, never)
@@ -167,11 +167,11 @@ export class GroupMember {
       const passes = errorInfo(errorCode).retriable || errorCode === ErrorCode.STALE_MEMBER_EPOCH
       return { errorCode, why: answerText(errorCode), passes }
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
       return {
-        errorCode: error.errorCode ?? ErrorCode.NETWORK_EXCEPTION,
+        errorCode: error.code ?? ErrorCode.NETWORK_EXCEPTION,
         why: error.message,
-        passes: isTemporary(error)
+        passes: error.retriable
       }
     }
   }
@@ -242,7 +242,7 @@ export class GroupMember {
     try {
       answer = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
     } catch (error) {
-      if (!(error instanceof CommandError) || !isTemporary(error)) throw error
+      if (!(error instanceof KafkaError) || !error.retriable) throw error
       return this.#troubled(error.message)
     }
     if (answer.errorCode !== ErrorCode.NONE) return this.#refused(answer, { joins })
@@ -274,7 +274,7 @@ export class GroupMember {
     const why = answerText(errorCode, errorMessage)
     if (isRemoved(errorCode) && !joins) return this.#lost(why)
     if (errorInfo(errorCode).retriable) return this.#troubled(why)
-    throw new CommandError(`group ${this.#group} does not take this member: ${why}`, { errorCode })
+    throw new KafkaError(`group ${this.#group} does not take this member: ${why}`, { code: errorCode })
   }
 
   /** The coordinator has removed the member: it was silent for too long, or did not release partitions. */

@@ -3,7 +3,7 @@ import { answerText } from '../checked.ts'
 import { type FetchedPartition, type FetchedRecords, type FetchPosition, fetchRecords } from '../fetch.ts'
 import { byLeader, leadersOf } from '../leaders.ts'
 import { type TopicPartition, partitionText } from '../partitions.ts'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** How long a leader waits for the first record. */
@@ -78,7 +78,7 @@ export class PartitionReader {
         readCommitted: this.#readCommitted
       })
     } catch (error) {
-      if (error instanceof CommandError) return error.message
+      if (error instanceof KafkaError) return error.message
       throw error
     }
   }
@@ -89,7 +89,7 @@ export class PartitionReader {
     const position = this.#positions.get(name)!
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#moveToStart(position, logStartOffset)
     else if (errorCode !== ErrorCode.NONE && !errorInfo(errorCode).retriable)
-      throw new CommandError(`${name}: ${answerText(errorCode)}`)
+      throw new KafkaError(`${name}: ${answerText(errorCode)}`)
     else this.#positions.set(name, { topic, partition, offset: answer.nextOffset })
     return { place: { topic, partition }, records: answer.records, nextOffset: this.#positions.get(name)!.offset }
   }
@@ -97,7 +97,7 @@ export class PartitionReader {
   #moveToStart(position: FetchPosition, logStartOffset: number): void {
     const name = partitionText(position)
     if (logStartOffset < 0 || position.offset >= logStartOffset)
-      throw new CommandError(`${name}: offset ${position.offset} is beyond the end; --from end waits for new records`)
+      throw new KafkaError(`${name}: offset ${position.offset} is beyond the end; --from end waits for new records`)
     this.#session.remark(
       `${name}: offset ${position.offset} was deleted; continuing at ${logStartOffset}, the first available offset`
     )
@@ -113,7 +113,7 @@ export class PartitionReader {
     }
     this.#leaders = undefined
     this.#failingSince ??= clock.monotonicMs()
-    if (clock.monotonicMs() - this.#failingSince > RETRY_MS) throw new CommandError(failures[0]!)
+    if (clock.monotonicMs() - this.#failingSince > RETRY_MS) throw new KafkaError(failures[0]!)
     await pause(WAIT_MS)
   }
 }

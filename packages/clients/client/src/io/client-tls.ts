@@ -3,7 +3,7 @@ import { connect, type TLSSocket } from 'node:tls'
 import { addressText } from '@gregor/base'
 import type { TlsParameters } from '@gregor/tls'
 import type { Address } from '../address.ts'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 
 /** Speaks TLS with brokers. */
 export class ClientTls {
@@ -15,7 +15,7 @@ export class ClientTls {
     this.#checksHost = options.checksHost
   }
 
-  /** Does the handshake on a connection. Rejects with a CommandError that says what to change. */
+  /** Does the handshake on a connection. Rejects with a KafkaError that says what to change. */
   secure(tcp: Socket, address: Address, timeoutMs: number): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const socket = connect({
@@ -27,7 +27,7 @@ export class ClientTls {
       })
       const fail = (error: NodeJS.ErrnoException): void => {
         socket.destroy()
-        reject(new CommandError(`${addressText(address)} ${failure(error)}`, { cause: error }))
+        reject(new KafkaError(`${addressText(address)} ${failure(error)}`, { cause: error }))
       }
       socket.setTimeout(timeoutMs, () => fail(new Error(`no answer within ${timeoutMs} ms`)))
       socket.once('error', fail)

@@ -6,12 +6,12 @@ import type { Address } from '../address.ts'
 import { BrokerConnection, type Encode, handshake, type Wire } from '../broker-connection.ts'
 import type { Dial } from '../connection.ts'
 import { logIn, type SaslLogin } from '../sasl/log-in.ts'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import type { ClientTls } from './client-tls.ts'
 
 interface Waiting {
   readonly resolve: (frame: Buffer) => void
-  readonly reject: (error: CommandError) => void
+  readonly reject: (error: KafkaError) => void
   readonly timer: NodeJS.Timeout
 }
 
@@ -48,7 +48,7 @@ export async function openSocket(address: Address, timeoutMs: number): Promise<S
     const socket = connect({ host: address.host, port: address.port, noDelay: true })
     const fail = (cause?: NodeJS.ErrnoException): void => {
       socket.destroy()
-      reject(new CommandError(connectFailure(address, timeoutMs, cause?.code), { cause }))
+      reject(new KafkaError(connectFailure(address, timeoutMs, cause?.code), { cause }))
     }
     const timer = setTimeout(fail, timeoutMs)
     socket.once('error', (error) => {
@@ -121,7 +121,7 @@ class SocketWire implements Wire {
   exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
     const correlationId = ++this.#correlationId
     return new Promise((resolve, reject) => {
-      if (this.#ended) return reject(new CommandError(this.#closed()))
+      if (this.#ended) return reject(new KafkaError(this.#closed()))
       const timeoutMs = this.#timeoutMs + extraMs
       const timer = setTimeout(() => {
         this.#fail(`${this.#place} did not answer within ${timeoutMs} ms; --timeout sets a longer time`)
@@ -132,10 +132,10 @@ class SocketWire implements Wire {
   }
 
   async send(encode: Encode): Promise<void> {
-    if (this.#ended) throw new CommandError(this.#closed())
+    if (this.#ended) throw new KafkaError(this.#closed())
     await new Promise<void>((resolve, reject) => {
       this.#socket.write(Buffer.concat(encode(++this.#correlationId)), (error) => {
-        if (error) reject(new CommandError(this.#closed()))
+        if (error) reject(new KafkaError(this.#closed()))
         else resolve()
       })
     })
@@ -175,7 +175,7 @@ class SocketWire implements Wire {
     this.#socket.destroy()
     for (const { reject, timer } of this.#waiting.values()) {
       clearTimeout(timer)
-      reject(new CommandError(message))
+      reject(new KafkaError(message))
     }
     this.#waiting.clear()
   }

@@ -5,7 +5,7 @@ import { type PartitionProduceResponse, ProduceApi } from '@gregor/protocol/mess
 import { answerText, checked } from '../checked.ts'
 import { leadersOf } from '../leaders.ts'
 import { partitionText } from '../partitions.ts'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
 
 /** The newest version with topic names; later ones have ids. */
@@ -33,12 +33,12 @@ export interface Producer {
 export type Written = Pick<PartitionProduceResponse, 'baseOffset' | 'logAppendTimeMs'>
 
 /** The leader refused the batch for good. */
-export class RefusedError extends CommandError {
+export class RefusedError extends KafkaError {
   /** The records at fault, where the leader names them. */
   readonly recordErrors: PartitionProduceResponse['recordErrors']
 
   constructor(place: string, { errorCode, errorMessage, recordErrors }: PartitionProduceResponse) {
-    super(`${place} refused the records: ${answerText(errorCode, errorMessage)}`, { errorCode })
+    super(`${place} refused the records: ${answerText(errorCode, errorMessage)}`, { code: errorCode })
     this.recordErrors = recordErrors
   }
 }
@@ -75,7 +75,7 @@ export class BatchSender {
       const outcome = await this.send(partition, batch)
       if (typeof outcome !== 'string') return outcome
       if (!(await this.#pauseForRetry(since)))
-        throw new CommandError(`${this.#nameOf(partition)} cannot be written: ${outcome}`)
+        throw new KafkaError(`${this.#nameOf(partition)} cannot be written: ${outcome}`)
     }
   }
 
@@ -118,7 +118,7 @@ export class BatchSender {
       return answerOf(place, responses[0]?.partitionResponses[0])
     } catch (error) {
       // Without a producer id a retry could duplicate the batch.
-      if (error instanceof CommandError && acks === -1 && !(error instanceof RefusedError)) return error.message
+      if (error instanceof KafkaError && acks === -1 && !(error instanceof RefusedError)) return error.message
       throw error
     }
   }
@@ -129,7 +129,7 @@ export class BatchSender {
 }
 
 function answerOf(place: string, answer: PartitionProduceResponse | undefined): Written | string {
-  if (answer === undefined) throw new CommandError(`${place}: the broker did not report a result for the records`)
+  if (answer === undefined) throw new KafkaError(`${place}: the broker did not report a result for the records`)
   const { errorCode, errorMessage } = answer
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return answer
   if (errorInfo(errorCode).retriable && errorCode !== ErrorCode.CORRUPT_MESSAGE)

@@ -58,7 +58,7 @@ export class PartitionWriter {
       this.#introduced.add(partition)
       return this.#options.acks === 0 ? undefined : baseOffset
     } catch (error) {
-      const isTooLarge = error instanceof RefusedError && error.errorCode === ErrorCode.MESSAGE_TOO_LARGE
+      const isTooLarge = error instanceof RefusedError && error.code === ErrorCode.MESSAGE_TOO_LARGE
       if (!isTooLarge || batch.count === 1) throw error
     }
     const [first, second] = halvesOf(batch)

@@ -1,7 +1,7 @@
 import { ErrorCode, isScramMechanism } from '@gregor/protocol'
 import { SaslAuthenticateApi } from '@gregor/protocol/messages/sasl-authenticate'
 import { SaslHandshakeApi } from '@gregor/protocol/messages/sasl-handshake'
-import { CommandError, usageError } from '../errors.ts'
+import { InvalidInputError, KafkaError } from '../errors.ts'
 import { checked } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import { logInByScram } from './scram-login.ts'
@@ -20,16 +20,18 @@ export async function logIn(
   nonce: string
 ): Promise<void> {
   if (mechanism !== 'PLAIN' && !isScramMechanism(mechanism)) {
-    throw usageError(`sasl.mechanism=${mechanism} is not supported: use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512`)
+    throw new InvalidInputError(
+      `sasl.mechanism=${mechanism} is not supported: use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512`
+    )
   }
   const offer = await connection.request(SaslHandshakeApi, { mechanism }, { min: 1 })
   if (offer.errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
-    throw new CommandError(
+    throw new KafkaError(
       `the broker has no logins by ${mechanism}: set sasl.mechanism to one of ${offer.mechanisms.join(', ')}`
     )
   }
   if (offer.errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
-    throw new CommandError('nobody logs in at this port of the broker: remove security.protocol')
+    throw new KafkaError('nobody logs in at this port of the broker: remove security.protocol')
   }
   checked(offer.errorCode, 'the login failed')
   const send = async (message: Buffer): Promise<Buffer> => {

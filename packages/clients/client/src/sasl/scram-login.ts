@@ -7,7 +7,7 @@ import {
   type ScramMechanism,
   scramProof
 } from '@gregor/protocol'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 
 /** The client's side of a SCRAM login (RFC 5802). `send` carries a message to the broker, and resolves with its answer. */
 export async function logInByScram(
@@ -24,13 +24,13 @@ export async function logInByScram(
   const first = parseServerFirst(answer)
   // A stranger in the broker's place would ask for few iterations, and guess the password from the proof.
   if (first === undefined || !first.nonce.startsWith(nonce) || first.iterations < scramIterations.min) {
-    throw new CommandError(`the broker does not speak ${mechanism} as it should`)
+    throw new KafkaError(`the broker does not speak ${mechanism} as it should`)
   }
   const withoutProof = formatClientFinal({ header, nonce: first.nonce })
   const saltedPassword = await saltPassword(mechanism, password, first)
   const { proof, serverSignature } = scramProof(mechanism, saltedPassword, `${bare},${answer},${withoutProof}`)
   const last = (await send(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))).toString()
   if (last !== `v=${serverSignature.toString('base64')}`) {
-    throw new CommandError('the broker does not know the password: it may be a stranger in its place')
+    throw new KafkaError('the broker does not know the password: it may be a stranger in its place')
   }
 }

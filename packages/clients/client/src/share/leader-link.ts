@@ -1,7 +1,7 @@
 import { Gate, groupBy } from '@gregor/base'
 import { ErrorCode, prepareZstd } from '@gregor/protocol'
 import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import { answerText } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
 import { readAcquired, UnpackBudget, type UnpackLimits } from './acquired.ts'
@@ -13,7 +13,7 @@ import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession }
 export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** One for each partition that was not read. */
-  readonly faults: readonly CommandError[]
+  readonly faults: readonly KafkaError[]
   /** Some acquired offsets had no record, so there may be more records than it has brought. */
   readonly hasGaps: boolean
 }
@@ -133,7 +133,7 @@ export class LeaderLink {
     asked: readonly SharePartition[]
   ): Fetched & { readonly skipped: readonly Acknowledgement[] } {
     const deliveries: Delivery[] = []
-    const faults: CommandError[] = []
+    const faults: KafkaError[] = []
     const skipped: Acknowledgement[] = []
     const budget = new UnpackBudget(this.#unpack)
     for (const { topicId, partitions } of responses) {
@@ -147,7 +147,9 @@ export class LeaderLink {
       } of partitions) {
         const at = { topicId, topic, partition }
         if (errorCode !== ErrorCode.NONE)
-          faults.push(new CommandError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { errorCode }))
+          faults.push(
+            new KafkaError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { code: errorCode })
+          )
         const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
           const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, {
@@ -224,7 +226,7 @@ async function ask(
       return outcomeOf(errorCode, answerText(errorCode, errorMessage))
     }
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error
-    return () => outcomeOf(error.errorCode, error.message)
+    if (!(error instanceof KafkaError)) throw error
+    return () => outcomeOf(error.code, error.message)
   }
 }

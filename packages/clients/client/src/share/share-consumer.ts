@@ -1,6 +1,6 @@
 import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { leadersOf } from '../leaders.ts'
 import { partitionText } from '../partitions.ts'
@@ -65,7 +65,7 @@ export class ShareConsumer {
   #routesEndMs = 0
   /** Counts up, so that each leader is the first in its turn. */
   #round = 0
-  #faults: CommandError[] = []
+  #faults: KafkaError[] = []
   /** The last look for records has met offsets that compaction has emptied. */
   #isInGaps = false
   #trouble: { readonly sinceMs: number; told: boolean } | undefined
@@ -182,13 +182,13 @@ export class ShareConsumer {
     if (place === undefined) return lockIsGone
     try {
       const leader = (await leadersOf(this.#session.cluster, [place])).get(partitionText(place))
-      if (leader === undefined) throw new CommandError(`${partitionText(place)} has no leader`)
+      if (leader === undefined) throw new KafkaError(`${partitionText(place)} has no leader`)
       const link = this.#linkTo(leader)
       await link.adopt(lock)
       return await link.acknowledge(lock, verdict)
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
-      return { status: 'failed', why: error.message, errorCode: error.errorCode }
+      if (!(error instanceof KafkaError)) throw error
+      return { status: 'failed', why: error.message, errorCode: error.code }
     }
   }
 
@@ -279,14 +279,14 @@ export class ShareConsumer {
     try {
       return await asked
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
       this.#faults.push(error)
       return undefined
     }
   }
 
   #judgeFaults({ mayThrow, hasAskedAll }: { readonly mayThrow: boolean; readonly hasAskedAll: boolean }): void {
-    const final = this.#faults.find(({ errorCode }) => finalCodes.has(errorCode))
+    const final = this.#faults.find(({ code }) => finalCodes.has(code))
     if (final !== undefined && mayThrow) throw final
     const fault = final ?? this.#faults[0]
     if (fault === undefined) {

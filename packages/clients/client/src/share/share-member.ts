@@ -3,9 +3,9 @@ import {
   ShareGroupHeartbeatApi,
   type ShareGroupHeartbeatResponse
 } from '@gregor/protocol/messages/share-group-heartbeat'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
-import { checked, isTemporary } from '../checked.ts'
+import { checked } from '../checked.ts'
 import { CoordinatorLink, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
 import type { ConsumerSession } from './deliveries.ts'
 
@@ -96,7 +96,7 @@ export class ShareMember {
         await this.#send(LEAVING)
         this.#epoch = JOINING
       } catch (error) {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof KafkaError)) throw error
         this.#coordinator.forget()
       }
     }
@@ -120,13 +120,13 @@ export class ShareMember {
     try {
       return this.#accept(await this.#send(this.#epoch))
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
-      if (this.#epoch !== JOINING && isRemoved(error.errorCode ?? ErrorCode.NONE)) {
+      if (!(error instanceof KafkaError)) throw error
+      if (this.#epoch !== JOINING && isRemoved(error.code ?? ErrorCode.NONE)) {
         // Its locks are not affected: they belong to its sessions with the leaders.
         this.#epoch = JOINING
         return 0
       }
-      if (!isTemporary(error)) throw error
+      if (!error.retriable) throw error
       this.#coordinator.failed(error.message, { waitsForEver: this.#living !== undefined })
       return RETRY_PAUSE_MS
     }

@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { ShareAcknowledgeApi, type ShareAcknowledgeResponse } from '@gregor/protocol/messages/share-acknowledge'
 import { ShareFetchApi, type ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
-import { CommandError } from '../errors.ts'
+import { KafkaError } from '../errors.ts'
 import { checked } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import type { SharePartition } from './deliveries.ts'
@@ -92,7 +92,7 @@ export class ShareSession {
     try {
       if (this.open && this.#epoch > 0) await this.#connection.request(ShareAcknowledgeApi, message, versions)
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
     } finally {
       this.#connection.close()
     }
@@ -111,9 +111,9 @@ export class ShareSession {
       return answer
     } catch (error) {
       // A connection that is still open has sent nothing: the broker lacks the version.
-      const isUnsupported = error instanceof CommandError && error.errorCode === undefined && this.open
+      const isUnsupported = error instanceof KafkaError && error.code === undefined && this.open
       this.#connection.close()
-      throw isUnsupported ? new CommandError(error.message, { errorCode: ErrorCode.UNSUPPORTED_VERSION }) : error
+      throw isUnsupported ? new KafkaError(error.message, { code: ErrorCode.UNSUPPORTED_VERSION }) : error
     }
   }
 }

@@ -8,7 +8,7 @@ import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { Cluster } from '../../src/cluster.ts'
 import type { Connection } from '../../src/connection.ts'
 import { GroupMember } from '../../src/consumer/group-member.ts'
-import { CommandError } from '../../src/errors.ts'
+import { KafkaError } from '../../src/errors.ts'
 import type { Session } from '../../../admin/src/session.ts'
 
 type Beat = ConsumerGroupHeartbeatRequestInput
@@ -29,7 +29,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
   let resume = () => {}
   const answer = (beat: Beat) => {
     const line = script[Math.min(beats.push(beat), script.length) - 1]!
-    if (line === 'silence') throw new CommandError('127.0.0.1:1 closed the connection')
+    if (line === 'silence') throw new KafkaError('127.0.0.1:1 closed the connection')
     if ('errorCode' in line) return { errorMessage: null, ...line }
     const { epoch, partitions } = line
     const assignment = partitions === undefined ? null : { topicPartitions: [{ topicId: topic.id, partitions }] }

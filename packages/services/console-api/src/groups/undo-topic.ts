@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 import { found } from '@gregor/admin/consume'
 import { createTopic } from '@gregor/admin/topics'
-import { checked, CommandError, FetchedRecords, fetchRecords, listOffsets } from '@gregor/client'
+import { checked, FetchedRecords, fetchRecords, KafkaError, listOffsets } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
 import { buildRecordBatch, compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
@@ -82,6 +82,6 @@ async function create(node: HttpNode, session: Session): Promise<void> {
 async function reach({ cluster }: Session) {
   const { topicId, partitions } = await cluster.topic(place.topic)
   const leaderId = partitions.find(({ partitionIndex }) => partitionIndex === place.partition)?.leaderId ?? -1
-  if (leaderId < 0) throw new CommandError(`topic ${place.topic} has no leader`)
+  if (leaderId < 0) throw new KafkaError(`topic ${place.topic} has no leader`)
   return { leader: await cluster.broker(leaderId), topicId }
 }

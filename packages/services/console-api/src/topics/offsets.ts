@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { byTopic, type Cluster, CommandError, partitionText } from '@gregor/client'
+import { byTopic, type Cluster, KafkaError, partitionText } from '@gregor/client'
 import type { PartitionImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
@@ -45,5 +45,5 @@ export async function offsetsAt(
 }
 
 function ignoreSilence(error: unknown): void {
-  if (!(error instanceof CommandError)) throw error
+  if (!(error instanceof KafkaError)) throw error
 }

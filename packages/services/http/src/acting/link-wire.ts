@@ -1,5 +1,5 @@
 import { type Scheduler, within } from '@gregor/base'
-import { CommandError, type Encode, type Wire } from '@gregor/client'
+import { type Encode, KafkaError, type Wire } from '@gregor/client'
 import { frameOf, type Link, type LinkHandlers } from './link.ts'
 
 interface LinkWireOptions {
@@ -60,7 +60,7 @@ export class LinkWire implements Wire {
     for (const resolve of this.#waiting.splice(0)) resolve(undefined)
   }
 
-  #failure(): CommandError {
-    return new CommandError(`broker ${this.#options.broker} does not answer: ${this.#whyEnded}`)
+  #failure(): KafkaError {
+    return new KafkaError(`broker ${this.#options.broker} does not answer: ${this.#whyEnded}`)
   }
 }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { Readable } from 'node:stream'
 import { addressText, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
 import type { Session } from '@gregor/admin'
-import { BrokerConnection, Cluster, CommandError, type Connection, handshake } from '@gregor/client'
+import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
@@ -48,7 +48,7 @@ export class Sessions {
     const stopping = stop.signal
     setMaxListeners(0, stopping)
     const dial = async (address: HostPort): Promise<Connection> => {
-      if (stopping.aborted) throw new CommandError('the request has ended')
+      if (stopping.aborted) throw new KafkaError('the request has ended')
       return this.#dial(address, client, timeoutMs)
     }
     const cluster = new Cluster({ bootstrap: [here], dial, advice: 'try again, or ask another broker' })
@@ -96,7 +96,7 @@ export class Sessions {
       endpoints.some(({ host, port }) => host === address.host && port === address.port)
     )
     const found = there.find(({ fenced }) => !fenced) ?? there[0]
-    if (found === undefined) throw new CommandError(`no broker of this cluster is at ${addressText(address)}`)
+    if (found === undefined) throw new KafkaError(`no broker of this cluster is at ${addressText(address)}`)
     return found.id
   }
 

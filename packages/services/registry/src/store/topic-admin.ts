@@ -1,4 +1,4 @@
-import { answerText, type Cluster, CommandError } from '@gregor/client'
+import { answerText, type Cluster, KafkaError } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
 import type { HttpNode } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
@@ -115,7 +115,7 @@ async function asBroker<Value>(node: HttpNode, use: (cluster: Cluster) => Promis
   try {
     return await use(session.cluster)
   } catch (cause) {
-    throw cause instanceof CommandError ? new Unavailable(cause.message, { cause }) : cause
+    throw cause instanceof KafkaError ? new Unavailable(cause.message, { cause }) : cause
   } finally {
     session.close()
   }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { parseTime } from '@gregor/admin'
 import { parseSpan, spanWords } from '@gregor/admin/format/span'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import type { HttpError, HttpRequest } from '@gregor/http'
 import {
   isJsonArray,
@@ -103,7 +103,7 @@ export class Fields {
       const time = parseTime(text.replace(/(?<=:[\d.]{2,12}) (?=\d)/, '+'))
       if (time >= 0 && Number.isSafeInteger(time)) return time
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
     }
     throw this.wrong(name, expected)
   }

@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { CommandError, type Outcome, type Verdict } from '@gregor/client'
+import { KafkaError, type Outcome, type Verdict } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json, rights } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { PATIENCE_MS } from '../waiting.ts'
@@ -70,7 +70,7 @@ function errorOf(outcome: Exclude<Outcome, { status: 'done' }>): Error {
   if (outcome.status === 'lost') return lost(outcome.why)
   const { why, errorCode } = outcome
   const message = `The leader has not confirmed it: ${why}. If it had no effect, the record is delivered again.`
-  return new CommandError(message, errorCode === undefined ? {} : { errorCode })
+  return new KafkaError(message, errorCode === undefined ? {} : { code: errorCode })
 }
 
 async function at(broker: number, request: HttpRequest, receipts: readonly Receipt[]): Promise<Result> {

@@ -1,4 +1,4 @@
-import { CommandError, type Delivery, unknownTopic } from '@gregor/client'
+import { type Delivery, KafkaError, unknownTopic } from '@gregor/client'
 import { type Answer, content, type HttpRequest, noContent, onAbort, rights, stops } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { atOnce } from '../at-once.ts'
@@ -68,8 +68,8 @@ const codes = new Map<number | undefined, RestCode>([
 ])
 
 function explain(error: unknown): never {
-  const code = error instanceof CommandError ? codes.get(error.errorCode) : undefined
-  throw code === undefined ? error : refusal(code, (error as CommandError).message)
+  const code = error instanceof KafkaError ? codes.get(error.code) : undefined
+  throw code === undefined ? error : refusal(code, (error as KafkaError).message)
 }
 
 async function linesOf(

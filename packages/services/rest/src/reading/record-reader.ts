@@ -3,12 +3,11 @@ import { offsetsAt } from '@gregor/admin/consume'
 import {
   byLeader,
   checked,
-  CommandError,
   failureText,
   type FetchedPartition,
   type FetchPosition,
   fetchRecords,
-  isTemporary,
+  KafkaError,
   leadersOf,
   logPlace,
   partitionText,
@@ -221,7 +220,7 @@ export class RecordReader {
 
   async #recover(session: OpenSession, error: unknown): Promise<void> {
     if (session.stopping.aborted) return
-    if (error instanceof CommandError && isTemporary(error)) {
+    if (error instanceof KafkaError && error.retriable) {
       await session.pause(RETRY_PAUSE_MS)
       this.#leadersAtMs = -Infinity
     } else this.#failure = error
@@ -231,7 +230,7 @@ export class RecordReader {
     const positions = cursors.map(({ position }) => position)
     const options = { waitMs: FETCH_WAIT_MS, bytesMax: FETCH_BYTES_MAX, readCommitted: this.#options.readCommitted }
     const answers = await fetchRecords(await session.cluster.broker(leader), positions, options)
-    if (answers.length === 0) throw new CommandError(`broker ${leader} answered for no partition`)
+    if (answers.length === 0) throw new KafkaError(`broker ${leader} answered for no partition`)
     for (const answer of answers) if (answer.errorCode === ErrorCode.NONE) this.#accept(answer)
     this.#countMemory()
     this.#checkStorage(answers)

@@ -131,7 +131,7 @@ export class TopicWriter {
       return written
     } catch (error) {
       pool.failed(name, identity)
-      const isForgotten = error instanceof RefusedError && forgotten.has(error.errorCode) && identity.baseSequence > 0
+      const isForgotten = error instanceof RefusedError && forgotten.has(error.code) && identity.baseSequence > 0
       if (isForgotten) return this.#send(partition, records)
       throw error
     }
@@ -141,8 +141,8 @@ export class TopicWriter {
 const isAboutContent = (error: unknown): error is RefusedError =>
   error instanceof RefusedError &&
   (error.recordErrors.length > 0 ||
-    error.errorCode === ErrorCode.MESSAGE_TOO_LARGE ||
-    error.errorCode === ErrorCode.RECORD_LIST_TOO_LARGE)
+    error.code === ErrorCode.MESSAGE_TOO_LARGE ||
+    error.code === ErrorCode.RECORD_LIST_TOO_LARGE)
 
 function blame(records: readonly Pending[], error: RefusedError): void {
   for (const { batchIndex, batchIndexErrorMessage } of error.recordErrors) {

@@ -1,7 +1,7 @@
 import { setImmediate as settled } from 'node:timers/promises'
 import { beforeAll, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { BatchBuilder, ErrorCode, type NewRecord, prepareZstd, setBaseOffset } from '@gregor/protocol'
 import type { FetchRequest } from '@gregor/protocol/messages/fetch'
 import { RecordReader } from '../../src/reading/record-reader.ts'
@@ -28,7 +28,7 @@ function reading(record: Partial<NewRecord> = {}) {
   const fetches: { readonly broker: number; answer(errorCode?: number): void; fail(): void }[] = []
   const { request, time } = fakeRequest(leaders, async (_, { topics }: FetchRequest, broker) => {
     const errorCode = await new Promise<number | undefined>((answer, reject) =>
-      fetches.push({ broker, answer, fail: () => reject(new CommandError('gone')) })
+      fetches.push({ broker, answer, fail: () => reject(new KafkaError('gone')) })
     )
     const partitions = topics[0]!.partitions.map(({ partition, fetchOffset }) => ({
       partitionIndex: partition,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { ApiKey, ErrorCode, readBatchHeader, recordsOf } from '@gregor/protocol'
 import type { ProduceRequest } from '@gregor/protocol/messages/produce'
 import { writeRecords } from '../../src/writing/topic-writer.ts'
@@ -25,7 +25,7 @@ function leader() {
     if (state.forgets && baseSequence > 0) return answer({ errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER })
     const identity = `${producerId} ${producerEpoch} ${baseSequence}`
     if (!known.has(identity)) known.set(identity, state.log.push(...values) - values.length)
-    if (state.answersToLose-- > 0) throw new CommandError('the connection has ended')
+    if (state.answersToLose-- > 0) throw new KafkaError('the connection has ended')
     return answer({ baseOffset: known.get(identity) })
   })
   const write = async (...values: string[]) => {

@@ -2,7 +2,7 @@ import { addressText } from '@gregor/base'
 import { quorumState, type Report, type Session } from '@gregor/admin'
 import { isDraining, type KnownBroker, knownBrokers } from '@gregor/admin/brokers'
 import { table } from '@gregor/admin/format/table'
-import { type Cluster, CommandError } from '@gregor/client'
+import { type Cluster, KafkaError } from '@gregor/client'
 
 /** `gregor brokers`. */
 export async function listBrokers({ cluster }: Session): Promise<Report> {
@@ -67,7 +67,7 @@ async function unlessFailed<Value>(ask: () => Promise<Value>): Promise<Value | n
   try {
     return await ask()
   } catch (error) {
-    if (error instanceof CommandError) return null
+    if (error instanceof KafkaError) return null
     throw error
   }
 }

@@ -1,12 +1,12 @@
 import type { Session } from '@gregor/admin'
 import { endOffsets, startOffsets } from '@gregor/admin/consume'
 import {
-  CommandError,
   type FetchPosition,
+  InvalidInputError,
+  KafkaError,
   PartitionReader,
   partitionText,
-  type TopicPartition,
-  usageError
+  type TopicPartition
 } from '@gregor/client'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
 import { GroupSource } from './group-source.ts'
@@ -28,7 +28,7 @@ export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
 export async function consume(session: Session, topic: string, options: ConsumeOptions): Promise<void> {
   const { group } = options
   if (group !== undefined && options.partition !== undefined)
-    throw usageError('--group and --partition cannot be combined: the group assigns the partitions')
+    throw new InvalidInputError('--group and --partition cannot be combined: the group assigns the partitions')
   const metadata = await session.cluster.topic(topic)
   const partitions = wantedPartitions(metadata, topic, options.partition)
   const from = options.from ?? (options.follow === true ? 'end' : 'beginning')
@@ -101,7 +101,7 @@ export function wantedPartitions(
 ): TopicPartition[] {
   const all = partitions.map(({ partitionIndex }) => partitionIndex).toSorted((a, b) => a - b)
   if (wanted !== undefined && !all.includes(wanted))
-    throw new CommandError(`topic ${topic} has no partition ${wanted}; it has ${all.length}, from 0`)
+    throw new KafkaError(`topic ${topic} has no partition ${wanted}; it has ${all.length}, from 0`)
   return all
     .filter((partition) => wanted === undefined || partition === wanted)
     .map((partition) => ({ topic, partition }))

@@ -3,10 +3,10 @@ import { startOffsets } from '@gregor/admin/consume'
 import { fetchCommitted, sendCommit } from '@gregor/admin/groups'
 import {
   type Assignment,
-  CommandError,
   type Fetched,
   type FetchPosition,
   GroupMember,
+  KafkaError,
   PartitionReader,
   partitionText
 } from '@gregor/client'
@@ -96,7 +96,7 @@ export class GroupSource implements RecordSource {
   async #follow(assignment: Assignment): Promise<void> {
     const { name: topic, id } = this.#options.topic
     if (assignment.topics.some(({ topicId }) => topicId !== id))
-      throw new CommandError(`topic ${topic} was deleted and created again while it was read; run the command again`)
+      throw new KafkaError(`topic ${topic} was deleted and created again while it was read; run the command again`)
     const partitions = assignment.topics[0]?.partitions ?? []
     const before = this.#current
     if (before !== undefined && before.incarnation !== assignment.incarnation) {

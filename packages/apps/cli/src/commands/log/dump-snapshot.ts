@@ -1,8 +1,8 @@
 import type { Report } from '@gregor/admin'
 import { count, table } from '@gregor/admin/format/table'
 import { time } from '@gregor/admin/format/units'
-import { CommandError } from '@gregor/client'
 import { decodeProducerSnapshot } from '@gregor/log'
+import { CommandError } from '../../errors.ts'
 import { type DumpedFile, readAll } from './dumped-file.ts'
 
 /** `.snapshot`: the state of the producers at that offset. */

@@ -1,5 +1,5 @@
 import type { Report } from '@gregor/admin'
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 import {
   LOG_SUFFIX,
   OFFSET_INDEX_SUFFIX,
@@ -30,7 +30,7 @@ export async function dumpFile(file: DumpedFile, options: { readonly records: bo
       if (!file.name.endsWith(suffix)) continue
       return await dump(file, parseOffsetFileName(file.name, suffix) ?? 0, options)
     }
-    throw usageError(`${file.path}: expected a file that ends in ${Object.keys(dumps).join(', ')}`)
+    throw new InvalidInputError(`${file.path}: expected a file that ends in ${Object.keys(dumps).join(', ')}`)
   } finally {
     await file.file.close()
   }

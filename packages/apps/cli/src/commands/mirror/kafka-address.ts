@@ -1,5 +1,5 @@
 import { addressText, isAnyHost, parseAddress } from '@gregor/base'
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
 
 /** Where clients reach the broker of a `server.properties`: at its first listener that is not for nodes, if it has one. */
@@ -14,6 +14,6 @@ export function clientAddress(file: string, text: string): string {
   const chosen = listeners.find(([name]) => name !== settings.get('inter.broker.listener.name')) ?? listeners[0]
   const address = parseAddress(chosen?.[1] ?? '')
   if (address === undefined)
-    throw usageError(`${file} has no listener for clients; name a broker of Kafka with --from HOST:PORT`)
+    throw new InvalidInputError(`${file} has no listener for clients; name a broker of Kafka with --from HOST:PORT`)
   return addressText(isAnyHost(address.host) ? { ...address, host: 'localhost' } : address)
 }

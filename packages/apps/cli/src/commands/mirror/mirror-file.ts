@@ -1,5 +1,5 @@
-import { CommandError } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
+import { CommandError } from '../../errors.ts'
 
 /** How MirrorMaker reaches a cluster. */
 interface MirrorEnd {

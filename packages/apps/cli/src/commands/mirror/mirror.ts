@@ -3,7 +3,7 @@ import type { Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { count } from '@gregor/admin/format/table'
 import { allGroups, type ListedGroup } from '@gregor/admin/groups'
-import { checked, type Cluster, CommandError, usageError } from '@gregor/client'
+import { checked, type Cluster, InvalidInputError, KafkaError } from '@gregor/client'
 import { excludedConfigs, hasOffsets, type KafkaTopic, leftBehind, some } from './left-behind.ts'
 import { copyName, type MirrorSettings, mirrorFile, positionsTopic, selection } from './mirror-file.ts'
 import { isCaughtUp, progressText } from './progress-text.ts'
@@ -67,7 +67,9 @@ async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
   const sources = new Set(Array.from((await kafka.brokers()).values(), addressText))
   const shared = Array.from((await gregor.brokers()).values(), addressText).find((address) => sources.has(address))
   if (shared !== undefined)
-    throw usageError(`--from and --bootstrap both lead to the broker at ${shared}; name Gregor with --bootstrap`)
+    throw new InvalidInputError(
+      `--from and --bootstrap both lead to the broker at ${shared}; name Gregor with --bootstrap`
+    )
 }
 
 async function fitted(
@@ -105,6 +107,6 @@ async function topicsOf(kafka: Cluster, isChosen: (name: string) => boolean): Pr
 
 async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
   const { groups, missing } = await allGroups(cluster)
-  if (missing.length > 0) throw new CommandError(`groups are missing: ${missing.join('; ')}`)
+  if (missing.length > 0) throw new KafkaError(`groups are missing: ${missing.join('; ')}`)
   return groups
 }

@@ -1,9 +1,9 @@
 import {
   checked,
   type Cluster,
-  CommandError,
   type FetchPosition,
   fetchRecords,
+  KafkaError,
   leadersOf,
   listOffsets,
   logPlace,
@@ -30,7 +30,7 @@ export async function offsetsAt(
   )
 }
 
-const noLeader = (name: string): CommandError => new CommandError(`${name} has no leader; try again in a moment`)
+const noLeader = (name: string): KafkaError => new KafkaError(`${name} has no leader; try again in a moment`)
 
 /** Committed records from a position until `end`, as they are fetched. Returns how far it came: an open transaction stops it. */
 async function* committedRecords(

@@ -1,16 +1,9 @@
-import type { Report, Session } from '@gregor/admin'
+import { LongLineError, type Report, type Session } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { count } from '@gregor/admin/format/table'
-import {
-  CommandError,
-  holdBack,
-  ifAllowed,
-  LongLineError,
-  partitionOfKey,
-  PartitionQueues,
-  PartitionWriter
-} from '@gregor/client'
+import { holdBack, ifAllowed, partitionOfKey, PartitionQueues, PartitionWriter } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
+import { CommandError, isExpected } from '../../errors.ts'
 import { type LineForm, LineParser } from './record-lines.ts'
 
 export interface ProduceOptions extends LineForm {
@@ -72,7 +65,7 @@ export async function produce(session: Session, topic: string, options: ProduceO
   } catch (caught) {
     const error = caught instanceof LongLineError ? explained(caught, topic, options) : caught
     const before = recordsIn(written)
-    if (!(error instanceof CommandError) || before === 0) throw error
+    if (!isExpected(error) || before === 0) throw error
     throw new CommandError(`${error.message} (${count(before, 'record')} were written before)`, { cause: error })
   }
 }

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { CommandError } from '@gregor/client'
 import type { NewRecord } from '@gregor/protocol'
+import { CommandError } from '../../errors.ts'
 import { itemsOf, membersOf } from './json-members.ts'
 
 export interface LineForm {

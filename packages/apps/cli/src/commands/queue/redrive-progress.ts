@@ -4,8 +4,8 @@ import { offsetsByPartition } from '@gregor/admin/groups'
 import { headerText, jobName, type Mailbox, originHeader } from '@gregor/admin/queues'
 import {
   checked,
-  CommandError,
   type FetchPosition,
+  KafkaError,
   logPlace,
   PartitionReader,
   partitionText,
@@ -86,7 +86,7 @@ function settledEnd(session: Session, place: TopicPartition): Promise<number> {
     const { offset } = (await endOffsets(session.cluster, [place]))[0]!
     if (offset >= awaited) return offset
     const why = `${partitionText(place)} has records that are not replicated yet, and an earlier run may have sent them; try again later`
-    throw new CommandError(why, { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE })
+    throw new KafkaError(why, { code: ErrorCode.OFFSET_NOT_AVAILABLE })
   })
 }
 

@@ -12,7 +12,7 @@ import {
   retentionMsOf,
   timeNotes
 } from '@gregor/admin/queues'
-import { CommandError, ifAllowed, partitionOfKey } from '@gregor/client'
+import { ifAllowed, KafkaError, partitionOfKey } from '@gregor/client'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { RedriveProgress } from './redrive-progress.ts'
 import { Resender } from './resender.ts'
@@ -50,8 +50,8 @@ export async function redrive(session: Session, group: string, options: RedriveO
   try {
     await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
   } catch (error) {
-    if (!(error instanceof CommandError) || !executed || sums.sent === 0) throw error
-    throw new CommandError(`${error.message} (${count(sums.sent, 'job')} had been sent again by then)`, {
+    if (!(error instanceof KafkaError) || !executed || sums.sent === 0) throw error
+    throw new KafkaError(`${error.message} (${count(sums.sent, 'job')} had been sent again by then)`, {
       cause: error
     })
   }

@@ -55,7 +55,7 @@ export class Resender {
       try {
         return await this.#append(batch, compression)
       } catch (error) {
-        if (!(error instanceof RefusedError) || !recordFaults.has(error.errorCode)) throw error
+        if (!(error instanceof RefusedError) || !recordFaults.has(error.code)) throw error
         why = error.message
       }
     }

@@ -1,8 +1,9 @@
 import { Readable } from 'node:stream'
-import { parseSearchTime, type Report, type Session } from '@gregor/admin'
+import { LongLineError, parseSearchTime, type Report, type Session } from '@gregor/admin'
 import { time } from '@gregor/admin/format/units'
 import { partitionsOfQueue, whyDelayIsTooLong } from '@gregor/admin/queues'
-import { CommandError, LongLineError, usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
+import { CommandError } from '../../errors.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
 
 /** Lengths of time are in milliseconds. */
@@ -46,7 +47,7 @@ export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number
   const deliveryMs = moment(schedule.deliverAt, schedule.delay)
   const expiryMs = moment(schedule.expiresAt, schedule.expiresIn)
   if (expiryMs !== undefined && expiryMs(startMs) <= Math.max(startMs, deliveryMs?.(startMs) ?? 0))
-    throw usageError(`the jobs would expire at ${time(expiryMs(startMs))}, before they can be delivered`)
+    throw new InvalidInputError(`the jobs would expire at ${time(expiryMs(startMs))}, before they can be delivered`)
   return (nowMs) => {
     const headers: [string, string][] = []
     if (deliveryMs !== undefined) headers.push(['deliver-at', String(deliveryMs(nowMs))])

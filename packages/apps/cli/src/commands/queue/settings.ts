@@ -1,6 +1,6 @@
 import { duration } from '@gregor/admin/format/units'
 import { deadLetterTopicKey, offsetResetKey, priorityKey, type Queue, type Settings } from '@gregor/admin/queues'
-import { usageError } from '@gregor/client'
+import { InvalidInputError } from '@gregor/client'
 
 /** What the user has named. Lengths of time are in milliseconds. */
 export interface QueueChoices {
@@ -43,10 +43,12 @@ export function changesOf(before: Settings, choices: QueueChoices, deadLetterTop
   const wanted = { ...Object.fromEntries(unset), ...namedIn(choices) }
   const mode = wanted[keys.backoffMode] ?? before.get(keys.backoffMode)?.value
   if (mode === 'none' && (choices.backoff ?? choices.backoffMax) !== undefined)
-    throw usageError('this queue makes no pauses: add --backoff-mode fixed, linear or exponential')
+    throw new InvalidInputError('this queue makes no pauses: add --backoff-mode fixed, linear or exponential')
   const longestMs = Number(wanted[keys.backoffMax] ?? before.get(keys.backoffMax)?.value)
   if (choices.backoff !== undefined && choices.backoff > longestMs)
-    throw usageError(`--backoff is more than the longest pause, ${duration(longestMs)}: raise that with --backoff-max`)
+    throw new InvalidInputError(
+      `--backoff is more than the longest pause, ${duration(longestMs)}: raise that with --backoff-max`
+    )
   const isInForce = ([key, value]: [string, string]): boolean =>
     before.get(key)?.source === 'group' && (before.get(key)!.value ?? '') === value
   return Object.fromEntries(Object.entries(wanted).filter((entry) => !isInForce(entry)))

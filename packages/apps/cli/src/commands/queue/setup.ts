@@ -20,7 +20,7 @@ import {
   takesDeadLettersKey
 } from '@gregor/admin/queues'
 import { createTopic } from '@gregor/admin/topics'
-import { CommandError, patiently, usageError } from '@gregor/client'
+import { InvalidInputError, KafkaError, patiently } from '@gregor/client'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'
 
 export interface SetupOptions extends QueueChoices {
@@ -75,13 +75,13 @@ async function inTurn(steps: readonly Step[], dryRun: boolean): Promise<string[]
 async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
   const stranger = (options.priority || []).find((topic) => !topics.includes(topic))
   if (stranger !== undefined)
-    throw usageError(`--priority names ${stranger}, which is not among the topics ${topics.join()}`)
+    throw new InvalidInputError(`--priority names ${stranger}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
   // Whoever gives only the name of such a group does not want a new topic of that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
-    throw usageError(
+    throw new InvalidInputError(
       `group ${group} reads other topics; name them: gregor queue setup ${queueArguments({ group, topics: read })}`
     )
 }
@@ -93,13 +93,15 @@ async function checkDeadLetters(
 ): Promise<void> {
   if (deadLetters === undefined) return
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
-    throw new CommandError(
+    throw new KafkaError(
       'dead letters are off in this cluster; `gregor queue enable` turns them on, and --no-dead-letters does without'
     )
   if (topics.includes(deadLetters))
-    throw usageError(`${deadLetters} cannot take its own dead letters: name another topic with --dead-letters`)
+    throw new InvalidInputError(
+      `${deadLetters} cannot take its own dead letters: name another topic with --dead-letters`
+    )
   if (!deadLetters.startsWith(prefix))
-    throw usageError(
+    throw new InvalidInputError(
       `the name of a topic for dead letters must begin with ${prefix}, as in --dead-letters ${prefix}${deadLetters}`
     )
 }
@@ -109,7 +111,7 @@ async function topicStep(session: Session, topic: string, options: SetupOptions)
   if (partitions === undefined)
     return async (dryRun) => (await createTopic(session, topic, { ...options, dryRun })).text
   if (options.partitions === undefined || options.partitions === partitions) return undefined
-  throw new CommandError(
+  throw new KafkaError(
     `topic ${topic} exists, with ${count(partitions, 'partition')}; leave out --partitions, or add some with \`gregor topics alter\``
   )
 }

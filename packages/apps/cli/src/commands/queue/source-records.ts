@@ -2,9 +2,9 @@ import type { Session } from '@gregor/admin'
 import { findPartitions } from '@gregor/admin/queues'
 import {
   checked,
-  CommandError,
   type FetchPosition,
   fetchRecords,
+  KafkaError,
   leadersOf,
   partitionText,
   patiently
@@ -57,7 +57,7 @@ export class SourceRecords {
     const { cluster } = this.#session
     const name = partitionText(position)
     const leader = (await leadersOf(cluster, [position])).get(name)
-    if (leader === undefined) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
+    if (leader === undefined) throw new KafkaError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
     const [fetched] = await fetchRecords(await cluster.broker(leader), [position], { waitMs: 0, bytesMax: READ_BYTES })
     const {
       errorCode = ErrorCode.UNKNOWN_SERVER_ERROR,

@@ -14,7 +14,7 @@ import {
   type Settings,
   settingsOf
 } from '@gregor/admin/queues'
-import { CommandError, ifAllowed, patiently, ShareConsumer } from '@gregor/client'
+import { ifAllowed, KafkaError, patiently, ShareConsumer } from '@gregor/client'
 import type { Program } from './program.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
 
@@ -85,7 +85,7 @@ async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): P
     const own = offsets.filter(({ topic }) => topics.includes(topic))
     return own.length > 0 && own.every(({ lag }) => lag === 0)
   } catch (error) {
-    if (error instanceof CommandError) return false
+    if (error instanceof KafkaError) return false
     throw error
   }
 }

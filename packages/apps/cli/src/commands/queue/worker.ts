@@ -2,8 +2,8 @@ import type { Session } from '@gregor/admin'
 import { duration } from '@gregor/admin/format/units'
 import { recordText } from '@gregor/admin/queues'
 import {
-  CommandError,
   type Delivery,
+  KafkaError,
   type Outcome,
   partitionText,
   type ShareConsumer,
@@ -171,7 +171,7 @@ export class Worker {
     if (!isBroken) this.#hasRun = true
     else
       this.#broken.abort(
-        new CommandError(
+        new KafkaError(
           `${this.#parts.program.name} cannot run its job (${endingText(ending)}); this worker ends, so that the jobs keep their tries`
         )
       )

@@ -1,6 +1,6 @@
 import { addressText } from '@gregor/base'
 import { adminIn, adminServers, type Session } from '@gregor/admin'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 
 export interface RecoveryFlags {
   readonly dryRun?: true
@@ -33,16 +33,16 @@ export async function askBroker<Answer>(
   for await (const server of admin === undefined ? adminServers(session) : [admin]) {
     const asked = method === 'GET' ? session.httpGetAsUser!(server, url) : session.httpPostAsUser!(server, url, WORK_MS)
     const answer = await asked.catch((error: unknown) => {
-      if (!(error instanceof CommandError)) throw error
+      if (!(error instanceof KafkaError)) throw error
       failure = error.message
     })
     if (answer === undefined) continue
     const body = parsed(answer.text)
     if (answer.status === 200 && body !== undefined) return body as Answer
-    if (body?.message !== undefined && answer.status !== MISDIRECTED) throw new CommandError(body.message)
+    if (body?.message !== undefined && answer.status !== MISDIRECTED) throw new KafkaError(body.message)
     failure = `${addressText(server)} answers: ${body?.message?.replace(/\.$/, '') ?? `HTTP status ${answer.status}`}`
   }
-  throw new CommandError(`${failure}. Run this on the host of a broker, or name an admin server with --admin`)
+  throw new KafkaError(`${failure}. Run this on the host of a broker, or name an admin server with --admin`)
 }
 
 function parsed(text: string): { readonly message?: string } | undefined {

@@ -2,7 +2,7 @@ import type { Report, Session } from '@gregor/admin'
 import { table } from '@gregor/admin/format/table'
 import { time } from '@gregor/admin/format/units'
 import { deletedPath, undeletePath } from '@gregor/admin/recovery'
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import type { DeletedTopic, RecoveredTopic } from '@gregor/tier'
 import { askBroker, queryOf, type RecoveryFlags } from './ask-broker.ts'
 import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines } from './recovered-text.ts'
@@ -12,8 +12,7 @@ export async function undelete(session: Session, name: string | undefined, flags
   if (name === undefined) return listDeleted(session, flags)
   const query = queryOf(flags, [name])
   const topic = await askBroker<RecoveredTopic>(session, flags, { method: 'POST', path: undeletePath, query })
-  if (topic.outcome === 'failed')
-    throw new CommandError(`topic ${topic.name} stays deleted. ${topic.remarks.join(' ')}`)
+  if (topic.outcome === 'failed') throw new KafkaError(`topic ${topic.name} stays deleted. ${topic.remarks.join(' ')}`)
   const missing = [missingTail, missingOffsets]
   const head = flags.dryRun ? `Topic ${topic.name} can come back. Nothing was changed.` : `Topic ${topic.name} is back.`
   const parts = [head, partitionsTable([topic]), remarkLines(topic).join('\n'), missingText(missing)]

@@ -1,5 +1,5 @@
 import { PartitionIndex } from '@gregor/base'
-import { checked, CommandError, fetchRecords, listOffsets, logPlace } from '@gregor/client'
+import { checked, fetchRecords, KafkaError, listOffsets, logPlace } from '@gregor/client'
 import { httpErrorOf, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -19,8 +19,8 @@ export function createFetcher(
     const name = `${topic.name}-${partition}`
     const leader = node.metadata.image.partition(topic.id, PartitionIndex(partition))?.leader
     if (leader === undefined)
-      throw new CommandError(`${name} does not exist`, { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
-    if (leader < 0) throw new CommandError(`${name} has no leader; \`gregor why ${name}\` explains it`)
+      throw new KafkaError(`${name} does not exist`, { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
+    if (leader < 0) throw new KafkaError(`${name} has no leader; \`gregor why ${name}\` explains it`)
     const connection = await session.cluster.broker(leader)
     const options = { waitMs: 0, bytesMax, readCommitted }
     const [fetched] = await fetchRecords(connection, [{ topic: topic.name, partition, offset }], options)
@@ -32,7 +32,7 @@ export function createFetcher(
     }
     checked(fetched?.errorCode ?? ErrorCode.NONE, `${name} cannot be read at offset ${offset}`)
     if (fetched === undefined || fetched.nextOffset <= offset) {
-      throw new CommandError(
+      throw new KafkaError(
         `${name} gives no records at offset ${offset} now: a quota or an open transaction holds them back`
       )
     }

@@ -1,4 +1,4 @@
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { httpErrorOf } from '@gregor/http'
 import type { RecordRow, ScanOrder, ScanProgress, ScanStop } from '../answers.ts'
 import { type Finding, Merge, type Wanted } from './merge.ts'
@@ -56,7 +56,7 @@ export class Scan {
       this.#rows.push(...this.#merge.add(wanted.span.partition, sifted))
       this.#notes.push(...sifted.notes)
     } catch (error) {
-      if (!(error instanceof CommandError) || httpErrorOf(error).status === 403) throw error
+      if (!(error instanceof KafkaError) || httpErrorOf(error).status === 403) throw error
       this.#rows.push(...this.#merge.setAside(wanted.span.partition))
       this.#notes.push(error.message)
     }

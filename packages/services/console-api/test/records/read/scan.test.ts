@@ -1,4 +1,4 @@
-import { CommandError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
@@ -111,14 +111,14 @@ describe('a scan', () => {
 
   test('goes on without a partition that cannot be read, and keeps it for later', async () => {
     const sift = sifterOf((partition, offset, bytesMax) =>
-      partition === 0 ? Promise.reject(new CommandError('no leader')) : fetch(partition, offset, bytesMax)
+      partition === 0 ? Promise.reject(new KafkaError('no leader')) : fetch(partition, offset, bytesMax)
     )
     const report = await scan({ ...plenty, range: parseRange('0:0-3,1:0-3') }, sift)
     expect(report).toMatchObject({ stop: 'unreadable', rest: '0:0-3', notes: ['no leader'], rows: { length: 3 } })
   })
 
   test('ends when the right to read is taken away', async () => {
-    const refusal = new CommandError('refused', { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
+    const refusal = new KafkaError('refused', { code: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
     await expect(scan({ ...plenty, range: parseRange('0:0-3') }, () => Promise.reject(refusal))).rejects.toBe(refusal)
   })
 
