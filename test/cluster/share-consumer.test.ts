@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
 import { enableQueues } from '../../packages/apps/cli/src/commands/queue/enable.ts'
 import { sendJobs } from '../../packages/apps/cli/src/commands/queue/send.ts'
-import type { Session } from '@gregor/admin'
+import type { TerminalSession } from '../../packages/apps/cli/src/terminal-session.ts'
 import { applyConfigs } from '@gregor/admin/configs'
 import { findShareGroup } from '@gregor/admin/groups'
 import { beginAtEarliest } from '@gregor/admin/queues'
@@ -16,7 +16,7 @@ import { until } from '../support/until.ts'
 jest.setTimeout(90_000)
 
 let cluster: TestCluster
-let session: Session
+let session: TerminalSession
 const consumers: ShareConsumer[] = []
 
 beforeAll(async () => {
@@ -39,7 +39,7 @@ beforeAll(async () => {
     stopping: new AbortController().signal,
     remark: () => {},
     progress: () => {}
-  } as unknown as Session
+  } as unknown as TerminalSession
 }, 90_000)
 afterEach(() => Promise.all(consumers.splice(0).map((consumer) => consumer.close())))
 afterAll(async () => {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { asError } from '@gregor/base'
-import { linesOf, type Report, type Session } from '@gregor/admin'
+import { linesOf, type Report } from '@gregor/admin'
 import { Cluster, dialWith, parseBootstrap } from '@gregor/client'
 import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
 import type { ClientSecurity } from './command-config.ts'
@@ -11,6 +11,7 @@ import { httpGet } from './http-get.ts'
 import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
 import { StatusLine } from './status-line.ts'
+import type { TerminalSession } from '../terminal-session.ts'
 
 /** Options that every command on a cluster has. */
 export interface ClusterOptions {
@@ -24,7 +25,7 @@ export interface ClusterOptions {
 /** Runs a command on a cluster and prints its report. Resolves with the exit code; rejects only for bugs. */
 export async function runOnCluster(
   options: ClusterOptions,
-  command: (session: Session) => Promise<Report | void>
+  command: (session: TerminalSession) => Promise<Report | void>
 ): Promise<ExitCode> {
   return run(options, async () => {
     const stopping = stopSignal()

@@ -1,8 +1,9 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
-import type { Report, Session } from '@gregor/admin'
+import type { Report } from '@gregor/admin'
 import { parseSpan, spanWords } from '@gregor/admin/format/span'
 import { duration } from '@gregor/admin/format/units'
 import type { ClusterOptions } from '../io/run.ts'
+import type { TerminalSession } from '../terminal-session.ts'
 
 /** A command that works on a cluster, with the options that all of these have. */
 export function clusterCommand(parent: Command, name: string, description: string, kind: CommandOptions = {}): Command {
@@ -36,7 +37,7 @@ export const family = (parent: Command, name: string, description: string): Comm
 /** Runs a command on a cluster; `load` imports its code. */
 export async function onCluster(
   options: ClusterOptions,
-  load: (session: Session) => Promise<Report | void>
+  load: (session: TerminalSession) => Promise<Report | void>
 ): Promise<void> {
   const { runOnCluster } = await import('../io/run.ts')
   process.exitCode = await runOnCluster(options, load)

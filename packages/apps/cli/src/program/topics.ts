@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { AlterTopicOptions, CreateTopicOptions, TrimTopicOptions } from '@gregor/admin/topics'
+import type { AlterTopicOptions, TrimTopicOptions } from '@gregor/admin/topics'
 import type { ClusterOptions } from '../io/run.ts'
 import { addUndelete } from './restore.ts'
 import { clusterCommand, collect, collectPair, family, onCluster, wholeNumber } from './shared.ts'
@@ -38,8 +38,10 @@ export function addTopics(program: Command): void {
     )
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--dry-run', 'only check whether the topic could be created')
-    .action((name: string, options: ClusterOptions & CreateTopicOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/topics')).createTopic(session, name, options))
+    .action((topic: string, options: ClusterOptions) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/topics/create.ts')).create(session, { ...options, topic })
+      )
     )
   clusterCommand(topics, 'alter', 'add partitions, set and remove configs')
     .argument('<topic>')

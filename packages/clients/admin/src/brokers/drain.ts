@@ -9,6 +9,9 @@ import { isDraining, setDraining } from './draining.ts'
 import { knownBroker } from './known.ts'
 import { rateOf, type Sample } from './rate.ts'
 
+/** `status` receives a line of progress after each poll. */
+type WatchingSession = Session & { readonly status?: (line: string) => void }
+
 export interface DrainOptions {
   readonly dryRun?: boolean
   readonly wait: boolean
@@ -25,7 +28,7 @@ const STUCK_MS = 30_000
 const SILENT_MS = 120_000
 
 /** `gregor brokers drain ID`. The cluster drains the broker by itself: this command begins it, and watches. */
-export async function drainBroker(session: Session, id: number, options: DrainOptions): Promise<Report> {
+export async function drainBroker(session: WatchingSession, id: number, options: DrainOptions): Promise<Report> {
   const { cluster } = session
   const broker = await knownBroker(cluster, id)
   if (options.dryRun === true) {
@@ -56,8 +59,8 @@ const report = (status: DrainStatus, { samples }: DrainWatch): Report => ({
 })
 
 /** Shows the progress until the broker has no replica left. */
-async function follow(session: Session, id: number, watch: DrainWatch): Promise<Report> {
-  const { clock, pause, status: show, stopping } = session
+async function follow(session: WatchingSession, id: number, watch: DrainWatch): Promise<Report> {
+  const { clock, pause, status: show = () => {}, stopping } = session
   let movedMs = clock.monotonicMs()
   let heardMs = movedMs
   while (!stopping.aborted) {

@@ -1,5 +1,5 @@
 export { alterTopic, type AlterTopicOptions } from './alter.ts'
-export { createTopic, type CreateTopicOptions } from './create.ts'
+export { createTopic } from './create.ts'
 export { deleteTopics } from './delete.ts'
 export { type TopicState, topicStates } from './partitions.ts'
 export { trimTopic, type TrimTopicOptions } from './trim.ts'

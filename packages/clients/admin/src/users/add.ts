@@ -10,7 +10,11 @@ export interface AddUserOptions {
 }
 
 /** `gregor users add NAME`: adds a user, or gives a known one another password. */
-export async function addUser(session: Session, name: string, options: AddUserOptions): Promise<Report> {
+export async function addUser(
+  session: Session & { readonly secret: (prompt: string) => Promise<string> },
+  name: string,
+  options: AddUserOptions
+): Promise<Report> {
   const { mechanism, iterations } = options
   const password = await session.secret(`password of ${name}: `)
   if (password === '') throw new KafkaError('the password is empty: type it, or pass it on standard input')

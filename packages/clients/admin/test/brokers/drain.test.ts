@@ -43,7 +43,7 @@ class FakeCluster {
   }
 
   drain(options: Partial<DrainOptions> = {}): Promise<{ json: unknown; text: string; healthy?: boolean }> {
-    const session: Partial<Session> = {
+    const session: Partial<Parameters<typeof drainBroker>[0]> = {
       cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial: (address) => this.#dial(address) }),
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       stopping: this.stopping.signal,

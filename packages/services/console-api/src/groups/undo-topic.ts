@@ -72,7 +72,7 @@ const exists = (node: HttpNode): boolean => node.metadata.image.topicByName(plac
 async function create(node: HttpNode, session: Session): Promise<void> {
   const replicationFactor = Math.min(REPLICAS_MAX, (await session.cluster.brokers()).size)
   try {
-    await createTopic(session, place.topic, { partitions: 1, replicationFactor, config })
+    await createTopic.run(session, { topic: place.topic, partitions: 1, replicationFactor, config })
   } catch (error) {
     // Another request may have been faster.
     if (!exists(node)) throw error

@@ -6,7 +6,8 @@ import { topicOf } from './topic-of.ts'
 
 export async function create(request: HttpRequest): Promise<Answer> {
   const fields = await Fields.of(request)
-  await createTopic(request.session, fields.text('name'), {
+  await createTopic.run(request.session, {
+    topic: fields.text('name'),
     ...(fields.has('partitions') && { partitions: fields.integer('partitions', { min: 1 }) }),
     ...(fields.has('replicas') && { replicationFactor: fields.integer('replicas', { min: 1, max: 2 ** 15 - 1 }) }),
     config: Object.fromEntries(fields.objects('configs').map((config) => [config.text('key'), config.text('value')]))

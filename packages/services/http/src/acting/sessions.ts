@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events'
-import { Readable } from 'node:stream'
 import { addressText, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
 import type { Session } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
@@ -19,17 +18,6 @@ export interface SessionPorts {
 /** Stands for this broker, whether it is registered or not. */
 const here: HostPort = { host: 'this broker', port: 0 }
 const ADMIN_TIMEOUT_MS = 3000
-
-/** Commands that run for a request have nobody to talk to: they return their report. */
-const withoutTerminal = {
-  terminal: false,
-  print: async () => {},
-  remark: () => {},
-  progress: () => {},
-  status: () => {},
-  lines: () => Readable.from([]),
-  secret: async () => ''
-} satisfies Partial<Session>
 
 /** Gives `gregor` commands and other Kafka clients inside the broker their connections. */
 export class Sessions {
@@ -53,11 +41,11 @@ export class Sessions {
     }
     const cluster = new Cluster({ bootstrap: [here], dial, advice: 'try again, or ask another broker' })
     return {
-      ...withoutTerminal,
       ...this.#adminPaths(client, stopping),
       cluster,
       clock,
       stopping,
+      remark: () => {},
       // Even after the end it takes a turn: a loop that overlooks the end must not stall the broker.
       pause: (delayMs, until = stopping) => (until.aborted ? pause(scheduler, 0) : pause(scheduler, delayMs, until)),
       newId: () => randomUuid(random),

@@ -1,4 +1,3 @@
-import type { Session } from '@gregor/admin'
 import { endOffsets, startOffsets } from '@gregor/admin/consume'
 import {
   type FetchPosition,
@@ -14,6 +13,7 @@ import type { PrintOptions } from './print-record.ts'
 import { linePrinter } from './printed-lines.ts'
 import { type RecordSource, ungrouped } from './source.ts'
 import { ConsumeProgress } from './consume-progress.ts'
+import type { TerminalSession } from '../../terminal-session.ts'
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
   readonly from?: string
@@ -25,7 +25,7 @@ export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
 }
 
 /** `gregor consume TOPIC`: prints up to the current end of the partitions, up to the count, or for ever. */
-export async function consume(session: Session, topic: string, options: ConsumeOptions): Promise<void> {
+export async function consume(session: TerminalSession, topic: string, options: ConsumeOptions): Promise<void> {
   const { group } = options
   if (group !== undefined && options.partition !== undefined)
     throw new InvalidInputError('--group and --partition cannot be combined: the group assigns the partitions')
@@ -56,7 +56,7 @@ export async function consume(session: Session, topic: string, options: ConsumeO
 
 /** Prints the records of a source, up to `ends` if given, and no more than the count. */
 async function printAll(
-  session: Session,
+  session: TerminalSession,
   source: RecordSource,
   options: ConsumeOptions & {
     /** Undefined where the group decides about the partitions or the start. */

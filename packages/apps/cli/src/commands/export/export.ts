@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import type { Report, Session } from '@gregor/admin'
+import type { Report } from '@gregor/admin'
 import { endOffsets, startOffsets } from '@gregor/admin/consume'
 import { count } from '@gregor/admin/format/table'
 import { duration } from '@gregor/admin/format/units'
@@ -8,6 +8,7 @@ import { CommandError } from '../../errors.ts'
 import { wantedPartitions } from '../consume/consume.ts'
 import { ungrouped } from '../consume/source.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
+import type { TerminalSession } from '../../terminal-session.ts'
 
 /** A leader whose bucket fails gives empty answers, and no errors. */
 const STALLED_MS_MAX = 60_000
@@ -26,7 +27,7 @@ interface Range extends FetchPosition {
 
 /** `gregor export TOPIC --parquet`. It reads one partition after the other, so its memory does not grow with their number. */
 export async function exportTopic(
-  session: Session,
+  session: TerminalSession,
   { topic, ...destination }: Destination & { readonly topic: string },
   options: ExportOptions
 ): Promise<Report> {
@@ -53,7 +54,7 @@ export async function exportTopic(
 }
 
 /** Of the partitions that have records between `from` and `to`. */
-async function rangesOf(session: Session, topic: string, options: ExportOptions): Promise<Range[]> {
+async function rangesOf(session: TerminalSession, topic: string, options: ExportOptions): Promise<Range[]> {
   const { from = 'beginning', to = 'end' } = options
   const places = wantedPartitions(await session.cluster.topic(topic), topic, options.partition)
   const isolation = { readCommitted: options.uncommitted !== true }
@@ -75,7 +76,7 @@ async function prepareFolder({ fileSystem, folder }: Destination, places: readon
 }
 
 async function exportRange(
-  session: Session,
+  session: TerminalSession,
   range: Range,
   { destination, onProgress }: { readonly destination: Destination; readonly onProgress: (offsets: number) => void }
 ): Promise<ExportedFile[]> {

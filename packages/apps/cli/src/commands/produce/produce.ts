@@ -1,10 +1,11 @@
-import { LongLineError, type Report, type Session } from '@gregor/admin'
+import { LongLineError, type Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { count } from '@gregor/admin/format/table'
 import { holdBack, ifAllowed, partitionOfKey, PartitionQueues, PartitionWriter } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
 import { type LineForm, LineParser } from './record-lines.ts'
+import type { TerminalSession } from '../../terminal-session.ts'
 
 export interface ProduceOptions extends LineForm {
   readonly partition?: number
@@ -39,7 +40,7 @@ interface Written {
 }
 
 /** `gregor produce TOPIC`. Records with the same key keep their order. */
-export async function produce(session: Session, topic: string, options: ProduceOptions): Promise<Report> {
+export async function produce(session: TerminalSession, topic: string, options: ProduceOptions): Promise<Report> {
   const partitions = (await session.cluster.topic(topic)).partitions.length
   checkPartition(topic, options.partition, partitions)
   const writer = new PartitionWriter(session, topic, {
@@ -85,7 +86,7 @@ interface Block {
   readonly bytes: number
 }
 
-async function writeLines(session: Session, writing: Writing): Promise<void> {
+async function writeLines(session: TerminalSession, writing: Writing): Promise<void> {
   const { queues } = writing
   const checked = holdBack(queued(session, writing), ({ bytes }) => bytes, { ...holdLimits, pause: session.pause })
   let records = 0
@@ -109,7 +110,7 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
 }
 
 /** Queues the records of the input; the queues write them later. */
-async function* queued(session: Session, writing: Writing): AsyncGenerator<Block> {
+async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, queues, options } = writing
   const parser = new LineParser(options)
   // Records without a key go to one partition for a while, and then to the next.
@@ -135,7 +136,7 @@ function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax
 }
 
-async function messageBytesMaxOf({ cluster }: Session, topic: string): Promise<number> {
+async function messageBytesMaxOf({ cluster }: TerminalSession, topic: string): Promise<number> {
   const resource = { kind: 'topic', name: topic } as const
   const configs = await ifAllowed(configsOf(cluster, [resource], ['max.message.bytes']))
   return Number(configs?.get(resourceText(resource))?.[0]?.value ?? READ_BYTES_MAX)

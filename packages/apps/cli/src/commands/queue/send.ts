@@ -1,10 +1,11 @@
 import { Readable } from 'node:stream'
-import { LongLineError, parseSearchTime, type Report, type Session } from '@gregor/admin'
+import { LongLineError, parseSearchTime, type Report } from '@gregor/admin'
 import { time } from '@gregor/admin/format/units'
 import { partitionsOfQueue, whyDelayIsTooLong } from '@gregor/admin/queues'
 import { InvalidInputError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
+import type { TerminalSession } from '../../terminal-session.ts'
 
 /** Lengths of time are in milliseconds. */
 interface Schedule {
@@ -18,7 +19,7 @@ export type SendOptions = Omit<ProduceOptions, 'acks' | 'headersAt'> & Schedule
 
 /** `gregor queue send TOPIC [JOB...]`. */
 export async function sendJobs(
-  session: Session,
+  session: TerminalSession,
   { topic, jobs }: { readonly topic: string; readonly jobs: readonly string[] },
   options: SendOptions
 ): Promise<Report> {
@@ -34,7 +35,7 @@ export async function sendJobs(
 
 /** An argument is one job, even if it has several lines. */
 const asLines =
-  (jobs: readonly string[]): Session['lines'] =>
+  (jobs: readonly string[]): TerminalSession['lines'] =>
   (bytesMax) => {
     const lines = jobs.map((job) => Buffer.from(job))
     const long = lines.findIndex(({ length }) => length > bytesMax)

@@ -19,7 +19,7 @@ import {
   startAtOldest,
   takesDeadLettersKey
 } from '@gregor/admin/queues'
-import { createTopic } from '@gregor/admin/topics'
+import { create as createTopic } from '../topics/create.ts'
 import { InvalidInputError, KafkaError, patiently } from '@gregor/client'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'
 
@@ -109,7 +109,7 @@ async function checkDeadLetters(
 async function topicStep(session: Session, topic: string, options: SetupOptions): Promise<Step | undefined> {
   const partitions = (await findPartitions(session.cluster, topic))?.length
   if (partitions === undefined)
-    return async (dryRun) => (await createTopic(session, topic, { ...options, dryRun })).text
+    return async (dryRun) => (await createTopic(session, { ...options, topic, dryRun })).text
   if (options.partitions === undefined || options.partitions === partitions) return undefined
   throw new KafkaError(
     `topic ${topic} exists, with ${count(partitions, 'partition')}; leave out --partitions, or add some with \`gregor topics alter\``
@@ -127,7 +127,7 @@ async function deadLetterStep(
     return async (dryRun) => {
       const config = { ...consent, ...(await roomForCopies(session, topics)) }
       const shape = { partitions: 1, ...(replicationFactor !== undefined && { replicationFactor }) }
-      return (await createTopic(session, name, { ...shape, config, dryRun })).text
+      return (await createTopic(session, { topic: name, ...shape, config, dryRun })).text
     }
   const resource = { kind: 'topic', name } as const
   if ((await settingsOf(cluster, resource)).get(takesDeadLettersKey)?.value === 'true') return undefined

@@ -1,0 +1,10 @@
+import type { InputOf, Report, Session } from '@gregor/admin'
+import { count } from '@gregor/admin/format/table'
+import { createTopic } from '@gregor/admin/topics'
+
+export async function create(session: Session, input: InputOf<typeof createTopic>): Promise<Report> {
+  const json = await createTopic.run(session, input)
+  const { name, partitions, replicationFactor } = json.topic
+  const size = `${count(partitions, 'partition')}, ${count(replicationFactor, 'replica')}`
+  return { json, text: `${json.created ? 'created' : 'could be created'}: ${name}, ${size}` }
+}

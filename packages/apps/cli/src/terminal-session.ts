@@ -1,0 +1,17 @@
+import type { Session } from '@gregor/admin'
+
+/** The context of a command: a session plus standard input and output. */
+export interface TerminalSession extends Session {
+  /** Writes bytes to standard output. Resolves when the output can take more, or when the command is stopped. */
+  readonly print: (bytes: Uint8Array) => Promise<void>
+  /** Shows the number of records processed, and the total if it is known. Cheap enough to call often. */
+  readonly progress: (done: number, total?: number) => void
+  /** Shows the state of work that continues in the cluster. In a terminal, each line replaces the previous one. */
+  readonly status: (line: string) => void
+  /** The lines of standard input, grouped as they arrive. Throws if a line is longer than `bytesMax`. */
+  readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>
+  /** Reads a password without echo after `prompt`, or from standard input. Resolves with '' if there is none. */
+  readonly secret: (prompt: string) => Promise<string>
+  /** Whether standard output is a terminal. */
+  readonly terminal: boolean
+}

@@ -1,0 +1,50 @@
+import type { Infer, Schema } from './schema.ts'
+import type { Session } from './session.ts'
+
+/** The ACL operations that the caller needs, by resource type. An empty object means that any user may run the operation. */
+export interface Permission {
+  /** The HTTP route checks this before it runs the operation. */
+  readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
+  /** Brokers check the permissions on named resources, because every request of an operation is sent on behalf of the caller. */
+  readonly topic?: OneOrMore<
+    'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
+  >
+  readonly group?: OneOrMore<'Describe' | 'DescribeConfigs' | 'AlterConfigs' | 'Delete' | 'Read'>
+  readonly transactionalId?: OneOrMore<'Describe' | 'Write'>
+}
+
+type OneOrMore<Item> = Item | readonly Item[]
+
+/** One row of the table of operations. Its command, its route under `/admin/v1` and its reference entry are derived from it. */
+export interface Operation<Input = never, Result = unknown> {
+  /** The words of its command, such as `topics create`. If no such command is written by hand, one is generated. */
+  readonly name: string
+  /** One sentence that starts with a verb, such as "Creates a topic." */
+  readonly summary: string
+  /**
+   * The method and the path below `/admin/v1`. Each `{name}` in the path is an input field. The other fields are query parameters
+   * for GET and DELETE, and the JSON body for the other methods.
+   */
+  readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
+  /** Set this if the operation changes nothing although its method is not GET, so that read-only mode allows it. */
+  readonly isReadOnly?: true
+  /** Set this if the operation needs a broker's own state, which no Kafka request returns. */
+  readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'
+  /** An object schema. */
+  readonly input: Schema
+  readonly permission: Permission
+  /** An object schema. */
+  readonly result: Schema
+  /** Returns data, never text. Rejects with a KafkaError. */
+  readonly run: (session: Session, input: Input) => Promise<Result>
+}
+
+export type InputOf<Row> = Row extends Operation<infer Input> ? Input : never
+export type ResultOf<Row> = Row extends Operation<never, infer Result> ? Result : never
+
+/** Defines an operation, and derives the types of `run` from the schemas. */
+export function operation<Input extends Schema, Result extends Schema>(
+  row: Operation<Infer<Input>, NoInfer<Infer<Result>>> & { readonly input: Input; readonly result: Result }
+): Operation<Infer<Input>, Infer<Result>> {
+  return row
+}

@@ -1,0 +1,110 @@
+/**
+ * Builders for the inputs and results of operations. Import them as `import * as s from '../schema.ts'`.
+ *
+ * A schema is a plain JSON Schema that also carries a static type, so the OpenAPI file and the command flags read it directly. A
+ * validation library would add its load time to every command, for the few keywords that are needed here.
+ */
+
+export type JsonType = 'string' | 'integer' | 'number' | 'boolean' | 'array' | 'object' | 'null'
+
+/** The subset of JSON Schema 2020-12 that operations use. */
+export interface Schema<Value = unknown> {
+  readonly type?: JsonType
+  readonly description?: string
+  readonly enum?: readonly string[]
+  readonly minimum?: number
+  readonly maximum?: number
+  readonly minLength?: number
+  readonly minItems?: number
+  readonly items?: Schema
+  readonly properties?: Readonly<Record<string, Schema>>
+  readonly required?: readonly string[]
+  readonly additionalProperties?: Schema
+  readonly anyOf?: readonly Schema[]
+  /** Carries the static type. Never set at run time. */
+  readonly valueType?: Value
+}
+
+/** A field of an object that may be absent. */
+export interface Optional<Value = unknown> {
+  readonly optional: Schema<Value>
+}
+
+export type Fields = Readonly<Record<string, Schema | Optional>>
+
+/** The static type of a schema's values. */
+export type Infer<Of> = Of extends Optional<infer Value> ? Value : Of extends Schema<infer Value> ? Value : never
+
+type Flatten<Value> = { [Key in keyof Value]: Value[Key] } & {}
+
+export type ObjectOf<Of extends Fields> = Flatten<
+  { readonly [Key in keyof Of as Of[Key] extends Optional ? never : Key]: Infer<Of[Key]> } & {
+    readonly [Key in keyof Of as Of[Key] extends Optional ? Key : never]?: Infer<Of[Key]> | undefined
+  }
+>
+
+export const INT32_MAX = 2 ** 31 - 1
+
+const described = (description: string | undefined): Schema<never> => (description === undefined ? {} : { description })
+
+export const string = (description?: string): Schema<string> => ({ type: 'string', ...described(description) })
+
+/** A string that is not empty. */
+export const name = (description?: string): Schema<string> => ({ ...string(description), minLength: 1 })
+
+export const boolean = (description?: string): Schema<boolean> => ({ type: 'boolean', ...described(description) })
+
+export const number = (description?: string): Schema<number> => ({ type: 'number', ...described(description) })
+
+export function integer(
+  description?: string,
+  { min, max }: { readonly min?: number; readonly max?: number } = {}
+): Schema<number> {
+  return {
+    type: 'integer',
+    ...described(description),
+    ...(min !== undefined && { minimum: min }),
+    ...(max !== undefined && { maximum: max })
+  }
+}
+
+/** A partition number or a broker id. */
+export const id = (description?: string): Schema<number> => integer(description, { min: 0, max: INT32_MAX })
+
+export function oneOf<const Choice extends string>(choices: readonly Choice[], description?: string): Schema<Choice> {
+  return { type: 'string', ...described(description), enum: choices }
+}
+
+export function array<Item>(
+  items: Schema<Item>,
+  description?: string,
+  { min }: { readonly min?: number } = {}
+): Schema<readonly Item[]> {
+  return { type: 'array', ...described(description), items, ...(min !== undefined && { minItems: min }) }
+}
+
+/** An object with arbitrary keys, such as config names. */
+export function record<Value>(values: Schema<Value>, description?: string): Schema<Readonly<Record<string, Value>>> {
+  return { type: 'object', ...described(description), additionalProperties: values }
+}
+
+export function object<const Of extends Fields>(fields: Of, description?: string): Schema<ObjectOf<Of>> {
+  const entries = Object.entries(fields)
+  const required = entries.flatMap(([key, field]) => ('optional' in field ? [] : key))
+  return {
+    type: 'object',
+    ...described(description),
+    properties: Object.fromEntries(entries.map(([key, field]) => [key, 'optional' in field ? field.optional : field])),
+    ...(required.length > 0 && { required })
+  }
+}
+
+export const optional = <Value>(schema: Schema<Value>): Optional<Value> => ({ optional: schema })
+
+export function union<const Of extends readonly Schema[]>(anyOf: Of, description?: string): Schema<Infer<Of[number]>> {
+  return { ...described(description), anyOf }
+}
+
+export function nullable<Value>({ description, ...schema }: Schema<Value>): Schema<Value | null> {
+  return { ...described(description), anyOf: [schema, { type: 'null' }] }
+}
