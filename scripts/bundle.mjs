@@ -12,7 +12,6 @@ import { bundleConsole } from './bundle/console.mjs'
 import { groups } from './bundle/groups.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
-import { ownCopies } from './bundle/own-copies.mjs'
 import { shrinkLibraries } from './bundle/shrink-libraries.mjs'
 
 const require = createRequire(import.meta.url)
@@ -80,7 +79,6 @@ async function merge(input) {
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
       { name: 'what-stays-empty', load: (id) => (unusedOfForge.test(id) ? '' : null) },
-      ownCopies,
       licenses('licenses.txt'),
       shrinkLibraries({ except: ['broker', 'cli', 'host'] }),
       { name: 'maps-of-the-compiler', load: withMap }

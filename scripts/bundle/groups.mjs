@@ -20,6 +20,8 @@ const core = compiled(
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
+  // The command line parses its options with these helpers, and must not load a large chunk to do so.
+  { name: 'format', test: compiled('base/format/') },
   // All that `gregor dev` needs before it starts brokers.
   { name: 'address', test: compiled('base/address', 'server/dev/(?:layout|io/broker-process)') },
   // For brokers, their threads and the commands. The workers for schemas share the reader of Protobuf with gRPC.
@@ -27,7 +29,7 @@ export const groups = [
   // What a process needs that starts brokers and is none.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The library for Parquet stays with the one command that needs it.
-  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/|.*\\?command-line)') },
+  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
   // A node without gRPC, LevelDB and Prometheus. Clusters inside tests need no more, and load it in half the time.
   {
     name: 'node',

@@ -26,6 +26,3 @@ export function someOf(names: readonly (string | number)[]): string {
   const more = names.length - NAMES_MAX
   return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
 }
-
-/** `1 topic`, `2 topics` */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`

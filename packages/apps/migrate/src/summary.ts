@@ -1,7 +1,7 @@
 import { sizeText } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { type CheckResult, resultText } from './check/check-result.ts'
 import { countInventory, type Counts, countsText, type Inventory } from './check/inventory.ts'
-import { counted } from './findings.ts'
 import type { KafkaImage } from './kafka/kafka-image.ts'
 import type { KafkaNode } from './node.ts'
 import { isMoving } from './plan/import-partition.ts'
@@ -83,8 +83,8 @@ export function planOf(found: {
 export function planText({ clusterId, nodeId, brokers, metadata, found, folders, notes }: Plan): string {
   const contents = (Object.keys(nouns) as (keyof typeof nouns)[])
     .filter((kind) => metadata[kind] > 0 || kind === 'topics')
-    .map((kind) => counted(metadata[kind], nouns[kind]))
-  const total = ({ files, bytes }: Total): string => `${counted(files, 'file')} (${sizeText(bytes)})`
+    .map((kind) => count(metadata[kind], nouns[kind]))
+  const total = ({ files, bytes }: Total): string => `${count(files, 'file')} (${sizeText(bytes)})`
   return [
     `Node ${nodeId} of the Kafka cluster ${clusterId} can be taken over.`,
     `  brokers   ${brokers.join(', ')}`,
@@ -94,7 +94,7 @@ export function planText({ clusterId, nodeId, brokers, metadata, found, folders,
       `  folder    ${gregor}, from ${kafka}`,
       ...(replicas === 0
         ? []
-        : [`            ${counted(replicas, 'replica')}: links to ${total(linked)}, copies of ${total(copied)}`])
+        : [`            ${count(replicas, 'replica')}: links to ${total(linked)}, copies of ${total(copied)}`])
     ]),
     ...notes.map((note) => `note: ${note}.`)
   ].join('\n')

@@ -1,4 +1,4 @@
-import { count } from './format/table.ts'
+import { count } from '@gregor/base/format'
 import type { Report } from './report.ts'
 import type { Session } from './session.ts'
 import { type BalanceReport, balanceReport } from './controller-report.ts'

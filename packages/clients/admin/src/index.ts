@@ -6,4 +6,4 @@ export { type InputOf, operation, type Operation, type Permission, type ResultOf
 export { quorumState, type QuorumState } from './quorum-state.ts'
 export type { Report } from './report.ts'
 export type { Session } from './session.ts'
-export { EARLIEST_PLAUSIBLE_MS, parseSearchTime, parseTime } from './time.ts'
+export { EARLIEST_PLAUSIBLE_MS, parseSearchTime } from './time.ts'

@@ -1,6 +1,6 @@
 import { quorumState, type Report, type Session } from '@gregor/admin'
 import { table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { time } from '@gregor/base/format'
 
 /** `gregor quorum`. */
 export async function describeQuorum({ cluster }: Session): Promise<Report> {

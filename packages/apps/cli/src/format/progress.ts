@@ -1,4 +1,4 @@
-import { duration } from '@gregor/admin/format/units'
+import { countText, duration, plural } from '@gregor/base/format'
 
 /** The progress of long work. */
 export interface Progress {
@@ -16,19 +16,11 @@ const BAR_WIDTH = 24
  */
 export function progressLine({ done, total, elapsedMs }: Progress): string {
   const perSecond = elapsedMs > 0 ? done / (elapsedMs / 1000) : 0
-  const rate = `${grouped(Math.round(perSecond))}/s`
-  if (total === undefined || total <= 0) return `${records(done)}, ${rate}`
+  const rate = `${countText(Math.round(perSecond))}/s`
+  if (total === undefined || total <= 0) return `${plural(done, 'record')}, ${rate}`
   const share = Math.min(done / total, 1)
   const bar = '#'.repeat(Math.floor(share * BAR_WIDTH)).padEnd(BAR_WIDTH)
   const percent = `${Math.floor(share * 100)}`.padStart(3)
   const left = perSecond > 0 && share < 1 ? `, ${duration(((total - done) / perSecond) * 1000)} left` : ''
-  return `[${bar}] ${percent} %, ${grouped(done)} of ${records(total)}, ${rate}${left}`
-}
-
-function records(amount: number): string {
-  return `${grouped(amount)} ${amount === 1 ? 'record' : 'records'}`
-}
-
-function grouped(amount: number): string {
-  return amount.toLocaleString('en')
+  return `[${bar}] ${percent} %, ${countText(done)} of ${plural(total, 'record')}, ${rate}${left}`
 }

@@ -1,7 +1,6 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
 import type { Report } from '@gregor/admin'
-import { parseSpan, spanWords } from '@gregor/admin/format/span'
-import { duration } from '@gregor/admin/format/units'
+import { duration, parseSpan, spanWords } from '@gregor/base/format'
 import type { ClusterOptions } from '../io/run.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 

@@ -1,4 +1,5 @@
-import { counted, someOf } from '../findings.ts'
+import { count } from '@gregor/base/format'
+import { someOf } from '../findings.ts'
 import { type Counts, countsText } from './inventory.ts'
 
 /** The progress of the check that follows the first start of a node. It is saved, so a restart continues the check. */
@@ -23,7 +24,7 @@ export function resultText(result: CheckResult): string {
   const texts = {
     passed: `The migration check passed. ${counts}`,
     pending: `The migration check is not finished: it waits for ${someOf(pending)}. All nodes must be running.`,
-    failed: `The migration check FAILED with ${counted(mismatches.length, 'error')}. ${counts} Keep Kafka's files: they are the way back.`
+    failed: `The migration check FAILED with ${count(mismatches.length, 'error')}. ${counts} Keep Kafka's files: they are the way back.`
   }
   return texts[verdictOf(result)]
 }

@@ -1,4 +1,4 @@
-import { counted } from '../findings.ts'
+import { count } from '@gregor/base/format'
 
 export type GroupProtocol = 'classic' | 'consumer' | 'share'
 
@@ -104,8 +104,7 @@ export function countInventory({ topics, acls, logs }: Inventory): Counts {
   return sumCounts({ topics: topics.length, acls: acls.length, logEnds: logs.length }, countEntries(entries))
 }
 
-export const countsText = (counts: Counts): string =>
-  countKeys.map((key) => counted(counts[key], nouns[key])).join(', ')
+export const countsText = (counts: Counts): string => countKeys.map((key) => count(counts[key], nouns[key])).join(', ')
 
 export function transactionValue(transaction: {
   readonly state: string

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { addressText, asError } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { portProblem } from './io/free-ports.ts'
 import { type LocalCluster, startLocalCluster } from './io/local-cluster.ts'
 import { type LocalBrokerLayout, type LocalClusterLayout, layOutCluster } from './layout.ts'
@@ -102,7 +103,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
   const alsoOn = others.length === 0 ? '' : `  (other brokers: ${others.map(({ adminPort }) => adminPort).join(', ')})`
   return [
     '',
-    `  Gregor is up: ${count(layout.brokers.length)} after ${tookMs} ms`,
+    `  Gregor is up: ${count(layout.brokers.length, 'broker')} after ${tookMs} ms`,
     '',
     `  Connect Kafka clients to   ${addresses.join(',')}`,
     `  Console                    ${admin}/console/`,
@@ -129,10 +130,6 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     '  Ctrl-C stops all brokers cleanly.',
     ''
   ]
-}
-
-function count(brokers: number): string {
-  return `${brokers} ${brokers === 1 ? 'broker' : 'brokers'}`
 }
 
 /** The folder of the package from which npm was started. */

@@ -1,5 +1,5 @@
 import { groupBy } from '@gregor/base'
-import { count } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import type { RecoveryPlan } from '@gregor/controller'
 
 type Plan = Omit<RecoveryPlan, 'write'>

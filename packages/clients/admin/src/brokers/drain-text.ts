@@ -1,6 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { count } from '../format/table.ts'
-import { duration } from '../format/units.ts'
+import { count, duration } from '@gregor/base/format'
 import type { DrainStatus, StuckReplica } from './drain-status.ts'
 
 /** How fast a drain is. */

@@ -1,6 +1,6 @@
 import { sizeText } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
-import { count } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
 import { type DrainStatus, drainStatus, reasonsOfController, type StuckReplica } from './drain-status.ts'

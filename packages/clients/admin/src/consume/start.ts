@@ -9,7 +9,7 @@ import {
   type TopicPartition
 } from '@gregor/client'
 import type { Session } from '../session.ts'
-import { parseTime } from '../time.ts'
+import { requireTime } from '../time.ts'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
 interface Isolation {
@@ -25,7 +25,7 @@ export async function startOffsets(
 ): Promise<FetchPosition[]> {
   const offset = await offsetIn(cluster, partitions, from)
   if (offset !== undefined) return partitions.map((partition) => ({ ...partition, offset }))
-  const timestamp = from === 'beginning' ? logPlace.earliest : from === 'end' ? logPlace.latest : parseTime(from)
+  const timestamp = from === 'beginning' ? logPlace.earliest : from === 'end' ? logPlace.latest : requireTime(from)
   return offsetsAt(cluster, partitions, timestamp, isolation)
 }
 

@@ -26,7 +26,3 @@ export function printable(text: string): string {
 
 /** `1,2,3`, or a dash for an empty list. */
 export const list = (ids: readonly (number | string)[]): string => (ids.length === 0 ? '-' : ids.join(','))
-
-/** `1 topic`, `2 topics`. */
-export const count = (amount: number, noun: string, plural = `${noun}s`): string =>
-  `${amount} ${amount === 1 ? noun : plural}`

@@ -1,6 +1,6 @@
+import { duration } from '@gregor/base/format'
 import type { Connection, TopicPartition } from '@gregor/client'
 import { table } from '../format/table.ts'
-import { duration } from '../format/units.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
 import { groupText } from './group-text.ts'

@@ -1,7 +1,7 @@
+import { duration } from '@gregor/base/format'
 import { byPlace, partitionText } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { table } from '../format/table.ts'
-import { duration } from '../format/units.ts'
 import type { Report } from '../report.ts'
 import { committedOffsets } from './committed.ts'
 import { describeShareGroup } from './describe-share.ts'

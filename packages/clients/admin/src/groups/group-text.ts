@@ -1,4 +1,5 @@
-import { count, list, table } from '../format/table.ts'
+import { count } from '@gregor/base/format'
+import { list, table } from '../format/table.ts'
 import type { GroupMember, GroupState } from './state.ts'
 
 /** A headline, the members, and the table of the partitions if there are any. */

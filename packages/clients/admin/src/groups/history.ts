@@ -1,6 +1,7 @@
 import { addressText } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
-import { count, table } from '../format/table.ts'
+import { table } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
 import { adminPort } from '../admin-port.ts'

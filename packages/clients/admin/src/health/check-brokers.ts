@@ -1,6 +1,6 @@
 import { addressText, sizeText } from '@gregor/base'
-import { count, list } from '../format/table.ts'
-import { duration } from '../format/units.ts'
+import { count, duration } from '@gregor/base/format'
+import { list } from '../format/table.ts'
 import type { BrokerFacts } from './broker-facts.ts'
 import { type Check, type Finding, problem, remark } from './finding.ts'
 

@@ -1,4 +1,4 @@
-import { count } from '../format/table.ts'
+import { count } from '@gregor/base/format'
 import type { BrokerFacts } from './broker-facts.ts'
 import { type Check, type Finding, problem } from './finding.ts'
 

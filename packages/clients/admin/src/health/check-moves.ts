@@ -1,5 +1,5 @@
+import { count } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { count } from '../format/table.ts'
 import type { DrainStatus } from '../brokers/drain-status.ts'
 import type { MoveProgress } from '../moves/copies.ts'
 import { type Check, type Finding, problem, remark, some } from './finding.ts'

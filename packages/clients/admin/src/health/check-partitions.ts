@@ -1,4 +1,4 @@
-import { count } from '../format/table.ts'
+import { count } from '@gregor/base/format'
 import { type Check, type Finding, problem, remark, some } from './finding.ts'
 
 export interface ExaminedPartition {

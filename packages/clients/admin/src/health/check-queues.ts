@@ -1,6 +1,6 @@
 import { Gate } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
-import { count } from '../format/table.ts'
 import type { Session } from '../session.ts'
 import { allGroups } from '../groups/list.ts'
 import { isRedriveGroup } from '../queues/mailbox.ts'

@@ -1,4 +1,4 @@
-import { duration } from '../format/units.ts'
+import { duration } from '@gregor/base/format'
 import type { QuorumState } from '../quorum-state.ts'
 import { type Check, type Finding, problem, remark } from './finding.ts'
 

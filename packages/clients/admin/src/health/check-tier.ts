@@ -1,6 +1,6 @@
 import { groupBy, sizeText } from '@gregor/base'
+import { count } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { count } from '../format/table.ts'
 import type { Session } from '../session.ts'
 import { brokerValues } from '../broker-values.ts'
 import { type TierReports, tierReports } from '../tier/tier-reports.ts'

@@ -1,5 +1,5 @@
+import { count } from '@gregor/base/format'
 import { type Cluster, failedLeaderLogs, KafkaError, partitionText } from '@gregor/client'
-import { count } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
 import { type DrainStatus, drainStatus, reasonsOfController } from '../brokers/drain-status.ts'

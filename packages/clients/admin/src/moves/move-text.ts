@@ -1,6 +1,6 @@
 import { sizeText } from '@gregor/base'
+import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { duration } from '../format/units.ts'
 import type { Copy, MoveProgress } from './copies.ts'
 import type { Move } from './moves.ts'
 

@@ -1,4 +1,4 @@
-import { duration } from '../format/units.ts'
+import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 

@@ -1,7 +1,6 @@
 import { sizeText } from '@gregor/base'
+import { count, duration } from '@gregor/base/format'
 import type { UploadHold } from '@gregor/tier'
-import { count } from '../format/table.ts'
-import { duration } from '../format/units.ts'
 import { type LeaderTier, type TierReports, tierSizes } from './tier-reports.ts'
 import type { TierTrouble } from './troubles.ts'
 

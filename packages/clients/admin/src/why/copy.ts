@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { duration } from '../format/units.ts'
+import { duration } from '@gregor/base/format'
 
 /** How fast the logs of a leader and of a replica that is behind grow, in bytes a second. */
 export interface Growth {

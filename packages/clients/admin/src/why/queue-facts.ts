@@ -1,7 +1,6 @@
 import { groupBy } from '@gregor/base'
+import { count, duration } from '@gregor/base/format'
 import { type Address, ifAllowed, KafkaError, partitionText } from '@gregor/client'
-import { count } from '../format/table.ts'
-import { duration } from '../format/units.ts'
 import type { Session } from '../session.ts'
 import { type Finding, problem, remark, some } from '../health/finding.ts'
 import { membersAt, shareLagOf, type SharePartitionLag } from '../groups/describe-share.ts'

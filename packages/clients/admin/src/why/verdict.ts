@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { count } from '../format/table.ts'
+import { count } from '@gregor/base/format'
 import type { KnownBroker } from '../brokers/known.ts'
 import { type Move, requiredReplicas } from '../moves/moves.ts'
 import type { PartitionState } from '../topics/partitions.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { count, printable, table } from '../../src/format/table.ts'
+import { printable, table } from '../../src/format/table.ts'
 
 describe('a table', () => {
   test('numbers stand to the right, texts to the left, nothing is a dash, and no line ends in blanks', () => {
@@ -20,12 +20,4 @@ describe('a table', () => {
     expect(printable('a\u001b[31mb\nc')).toBe('a\\x1b[31mb\\x0ac')
     expect(table(['name'], [['x\u0007']])).toBe('NAME\nx\\x07')
   })
-})
-
-test('a count has its noun in the right number', () => {
-  expect([count(1, 'partition'), count(0, 'partition'), count(2, 'replica')]).toEqual([
-    '1 partition',
-    '0 partitions',
-    '2 replicas'
-  ])
 })

@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base'
-import { count } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import type { TopicConfigValues } from '@gregor/config'
 import type { ConfigEffect } from './answers.ts'
 

@@ -1,7 +1,8 @@
+import { plural, roughly } from '@gregor/base/format'
 import type { BrokerState } from '../brokers/answers.ts'
 import type { HeardVitals } from '../vitals/index.ts'
 import { brokerSubject, type Finding, unknown, type Verdict, verdict } from './conditions.ts'
-import { counted, roughly, theyAre } from './words.ts'
+import { theyAre } from './words.ts'
 
 interface BrokerFacts {
   readonly id: number
@@ -25,7 +26,7 @@ export function checkBrokers(brokers: readonly BrokerFacts[], vitals: readonly H
   return verdict(
     'Brokers',
     findings,
-    `${counted(brokers.length, 'broker')} up${brokers.length > 1 ? ', clocks in step' : ''}`
+    `${plural(brokers.length, 'broker')} up${brokers.length > 1 ? ', clocks in step' : ''}`
   )
 }
 

@@ -1,9 +1,9 @@
 import { sizeText } from '@gregor/base'
+import { roughly } from '@gregor/base/format'
 import type { BrokerDir } from '../brokers/answers.ts'
 import { fullInMs } from '../vitals/history.ts'
 import type { Vitals } from '../vitals/vitals.ts'
 import { brokerSubject, type Finding, unknown, type Verdict, verdict } from './conditions.ts'
-import { roughly } from './words.ts'
 
 const SOON_MS = 6 * 3_600_000
 const YEAR_MS = 365 * 86_400_000

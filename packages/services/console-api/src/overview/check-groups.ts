@@ -1,6 +1,6 @@
+import { plural, roughly } from '@gregor/base/format'
 import type { GroupLag } from '../groups/lags.ts'
 import { type Finding, unknown, type Verdict, verdict } from './conditions.ts'
-import { counted, roughly } from './words.ts'
 
 type Group = Pick<GroupLag, 'id' | 'state' | 'lag' | 'lagSeconds'> & {
   readonly worst: { readonly topic: string; readonly partition: number } | null
@@ -51,7 +51,7 @@ export function checkGroups(groups: readonly WatchedGroup[], missing: readonly s
   if (rest.length > 0) {
     findings.push({
       condition: 'group-behind',
-      title: `${counted(rest.length, 'more group is', 'more groups are')} behind`,
+      title: `${plural(rest.length, 'more group is', 'more groups are')} behind`,
       detail: `Records have waited for up to ${roughly(rest[0]!.lagSeconds! * 1000)}.`,
       subjects: rest.map(({ id }) => ({ type: 'group', group: id }))
     })
@@ -63,14 +63,14 @@ export function checkGroups(groups: readonly WatchedGroup[], missing: readonly s
   return verdict(
     'Groups',
     findings,
-    groups.length === 0 ? 'None yet' : `${counted(groups.length, 'group')}, none falls behind`
+    groups.length === 0 ? 'None yet' : `${plural(groups.length, 'group')}, none falls behind`
   )
 }
 
 function findingOf({ id, state, lag, lagSeconds, worst, growth, lastLoss }: WatchedGroup, measuredMs: number): Finding {
   const lagMs = lagSeconds! * 1000
   const detail = [
-    `${counted(lag ?? 0, 'record waits', 'records wait')}.`,
+    `${plural(lag ?? 0, 'record waits', 'records wait')}.`,
     lastLoss,
     state === 'Empty' && 'The group is empty.'
   ]

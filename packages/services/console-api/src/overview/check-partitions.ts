@@ -1,11 +1,12 @@
 import { groupBy } from '@gregor/base'
+import { plural } from '@gregor/base/format'
 import type { PartitionImage } from '@gregor/metadata'
 import type { Health } from '../partition-health.ts'
 import { isInternal } from '../topics/internal.ts'
 import type { LocalNode, PartitionOnset } from '../vitals/vitals.ts'
 import type { ProblemSubject } from './answers.ts'
 import { type Finding, type Verdict, verdict } from './conditions.ts'
-import { counted, theyAre } from './words.ts'
+import { theyAre } from './words.ts'
 
 export interface PartitionFacts extends Pick<LocalNode, 'onsetOf'> {
   readonly healthOf: (partition: PartitionImage) => Health
@@ -21,7 +22,7 @@ export function checkPartitions(partitions: Partitions, facts: PartitionFacts): 
   const findings = Array.from(byHealth).flatMap(([health, some]) =>
     health === 'inSync' ? [] : findingOf[health](some, facts)
   )
-  const proof = findings.length === 0 ? `${counted(partitions.length, 'partition')} in sync` : 'All have a leader'
+  const proof = findings.length === 0 ? `${plural(partitions.length, 'partition')} in sync` : 'All have a leader'
   return {
     ...(!byHealth.has('offline') && verdict('Partitions', [], partitions.length === 0 ? 'None yet' : proof)),
     findings: [...findings, ...ledByOthers(byHealth.get('inSync') ?? [])]
@@ -31,7 +32,7 @@ export function checkPartitions(partitions: Partitions, facts: PartitionFacts): 
 const findingOf = {
   offline: (partitions: Partitions, facts: PartitionFacts): Finding => ({
     condition: 'offline-partitions',
-    title: `${counted(partitions.length, 'partition has', 'partitions have')} no leader`,
+    title: `${plural(partitions.length, 'partition has', 'partitions have')} no leader`,
     detail: `${causeOf(partitions, facts)}Clients can neither write nor read there.`,
     sinceMs: earliest(partitions, facts, 'worseMs'),
     subjects: subjectsOf(partitions)
@@ -40,7 +41,7 @@ const findingOf = {
     const minimums = [...new Set(partitions.map(({ topic }) => facts.minIsrOf(topic)))].join(' or ')
     return {
       condition: 'under-min-isr',
-      title: `${counted(partitions.length, 'partition refuses', 'partitions refuse')} writes with acks=all`,
+      title: `${plural(partitions.length, 'partition refuses', 'partitions refuse')} writes with acks=all`,
       detail: `${causeOf(partitions, facts)}Fewer replicas are in sync than \`min.insync.replicas\`, which is ${minimums}.`,
       sinceMs: earliest(partitions, facts, 'worseMs'),
       subjects: subjectsOf(partitions)
@@ -48,7 +49,7 @@ const findingOf = {
   },
   underReplicated: (partitions: Partitions, facts: PartitionFacts): Finding => ({
     condition: 'under-replicated',
-    title: `${counted(partitions.length, 'partition lacks', 'partitions lack')} an in-sync replica`,
+    title: `${plural(partitions.length, 'partition lacks', 'partitions lack')} an in-sync replica`,
     detail: `${causeOf(partitions, facts)}Clients are served, but one more failure may stop their writes.`,
     sinceMs: earliest(partitions, facts, 'lackingMs'),
     subjects: subjectsOf(partitions)
@@ -60,7 +61,7 @@ function ledByOthers(inSync: Partitions): Finding[] {
     ({ leader, replicas, isr }) => leader !== replicas[0] && isr.length === replicas.length
   )
   if (partitions.length === 0) return []
-  const title = `${counted(partitions.length, 'partition is not led by its', 'partitions are not led by their')} preferred replica`
+  const title = `${plural(partitions.length, 'partition is not led by its', 'partitions are not led by their')} preferred replica`
   return [
     { condition: 'preferred-leaders', title, detail: 'The load may be unbalanced.', subjects: subjectsOf(partitions) }
   ]

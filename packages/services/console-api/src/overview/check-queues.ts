@@ -1,8 +1,8 @@
 import { groupBy } from '@gregor/base'
+import { plural } from '@gregor/base/format'
 import { eventsOf, sum } from '../vitals/history.ts'
 import type { Vitals } from '../vitals/vitals.ts'
 import { brokerSubject, type Finding, type Verdict } from './conditions.ts'
-import { counted } from './words.ts'
 
 /** The limit of the alert. */
 const RETENTION_USED_MAX = 0.8
@@ -47,7 +47,7 @@ function stalled(vitals: readonly Vitals[]): GroupFinding[] {
       condition: 'queue-stalled',
       group,
       of: group,
-      title: `Queue ${group} gets no new records from ${counted(sum(own.map(({ partitions }) => partitions)), 'partition')}`,
+      title: `Queue ${group} gets no new records from ${plural(sum(own.map(({ partitions }) => partitions)), 'partition')}`,
       detail: [...new Set(own.map(({ reason }) => stallDetails[reason]))].join(' ')
     })
   )
@@ -61,7 +61,7 @@ function droppedLetters(own: Vitals): Finding[] {
       condition: 'dead-letters-dropped',
       of: own.id,
       sinceMs,
-      title: `Broker ${own.id} has dropped ${counted(count, 'dead letter')}`,
+      title: `Broker ${own.id} has dropped ${plural(count, 'dead letter')}`,
       detail: 'The dead-letter topic of a share group does not take them.',
       subjects: [brokerSubject(own.id)]
     }

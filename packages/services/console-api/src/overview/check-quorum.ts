@@ -1,6 +1,7 @@
+import { plural } from '@gregor/base/format'
 import type { QuorumNode, QuorumView } from '../quorum/answers.ts'
 import { type Finding, type Verdict, verdict } from './conditions.ts'
-import { counted, theyAre } from './words.ts'
+import { theyAre } from './words.ts'
 
 const LAG_MAX = 1000
 const subjects = [{ type: 'quorum' }] as const
@@ -35,7 +36,7 @@ const noController = (nodeId: number): Finding => ({
 const lagging = ({ id, lag }: QuorumNode): Finding => ({
   condition: 'quorum-member-lags',
   of: id,
-  title: `Node ${id} is ${counted(Number(lag), 'metadata entry', 'metadata entries')} behind`,
+  title: `Node ${id} is ${plural(Number(lag), 'metadata entry', 'metadata entries')} behind`,
   detail: 'It acts on old metadata. If it is a voter, it cannot help to commit changes.',
   subjects
 })

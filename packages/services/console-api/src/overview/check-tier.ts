@@ -1,9 +1,10 @@
 import { groupBy } from '@gregor/base'
 import { causeAndTodo } from '@gregor/admin/tier'
+import { plural } from '@gregor/base/format'
 import { sum } from '../vitals/history.ts'
 import type { Vitals } from '../vitals/vitals.ts'
 import { brokerSubject, type Finding, type Verdict } from './conditions.ts'
-import { counted, sentence, theyAre } from './words.ts'
+import { sentence, theyAre } from './words.ts'
 
 /** What goes wrong with the bucket. A failing partition says more than a broker that cannot use it. */
 export function checkTier(vitals: readonly Vitals[], nowMs: number, maySee: (topic: string) => boolean): Verdict {
@@ -17,7 +18,7 @@ export function checkTier(vitals: readonly Vitals[], nowMs: number, maySee: (top
         condition: kind === 'fails' ? 'bucket-fails' : 'uploads-behind',
         of: what,
         sinceMs: nowMs - forMs,
-        title: `Tiered storage: ${what} in ${counted(sum(own.map(({ partitions }) => partitions)), 'partition')}`,
+        title: `Tiered storage: ${what} in ${plural(sum(own.map(({ partitions }) => partitions)), 'partition')}`,
         detail: `${sentence(cause)} ${sentence(todo)}`,
         subjects: places.map((place) => ({ type: 'partition', ...place }))
       }

@@ -1,7 +1,7 @@
+import { plural, roughly } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import type { OpenTransaction } from '../transactions/answers.ts'
 import { type Finding, unknown, type Verdict, verdict } from './conditions.ts'
-import { counted, roughly } from './words.ts'
 
 /** `transactions`: oldest first. */
 export function checkTransactions(transactions: readonly OpenTransaction[], missing: readonly string[]): Verdict {
@@ -19,7 +19,7 @@ function findingOf(hanging: readonly OpenTransaction[]): Finding {
   const who = hanging.length === 1 ? 'An open transaction holds' : `${hanging.length} open transactions hold`
   return {
     condition: 'transaction-hangs',
-    title: `${who} back ${held.size === 1 ? [...held.keys()].join() : counted(held.size, 'partition')}`,
+    title: `${who} back ${held.size === 1 ? [...held.keys()].join() : plural(held.size, 'partition')}`,
     detail: `Consumers with read_committed have received no newer records for ${roughly(hanging[0]!.ageMs)}.`,
     sinceMs: hanging[0]!.startMs,
     subjects: [

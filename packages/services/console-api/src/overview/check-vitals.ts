@@ -1,7 +1,8 @@
+import { plural } from '@gregor/base/format'
 import { eventsOf } from '../vitals/history.ts'
 import type { RateName, Vitals } from '../vitals/vitals.ts'
 import { brokerSubject, type Finding, type Verdict } from './conditions.ts'
-import { counted, theyAre } from './words.ts'
+import { theyAre } from './words.ts'
 
 /** What would be said of a broker, and whether it holds. The limits are those of the alerts. */
 type Sign = Omit<Finding, 'subjects'> & { readonly holds: boolean }
@@ -42,7 +43,7 @@ function ongoing(own: Vitals, name: RateName, countMax = 0): Pick<Sign, 'holds' 
 }
 
 function failures(own: Vitals): Sign[] {
-  const batches = counted(eventsOf(own, 'failedProduces', 1).count, 'batch', 'batches')
+  const batches = plural(eventsOf(own, 'failedProduces', 1).count, 'batch', 'batches')
   return [
     {
       condition: 'produce-fails',
@@ -103,7 +104,7 @@ function resources({ id, memory, shortages, dirs, certificateDays }: Vitals): Si
       condition: 'certificate-expires',
       holds: days < 14,
       of: listener,
-      title: `The certificate of ${listener} of broker ${id} ${days < 0 ? 'has expired' : `expires in ${counted(days, 'day')}`}`,
+      title: `The certificate of ${listener} of broker ${id} ${days < 0 ? 'has expired' : `expires in ${plural(days, 'day')}`}`,
       detail: 'No client connects to a listener whose certificate has expired.'
     }))
   ]
@@ -117,13 +118,13 @@ function replication(own: Vitals): Sign[] {
       holds: count > 20 && eventsOf(own, 'isrShrinks', 4).count > 0,
       sinceMs,
       title: `Replicas keep leaving the ISRs of partitions that broker ${own.id} leads`,
-      detail: `${counted(count, 'time')} in ten minutes. A follower, its network or its disk is at its limit.`
+      detail: `${plural(count, 'time')} in ten minutes. A follower, its network or its disk is at its limit.`
     },
     ...own.followerLags.map(([follower, records]): Sign => ({
       condition: 'replica-lag',
       holds: records > 100_000,
       of: follower,
-      title: `Broker ${follower} lags by ${counted(records, 'record')}`,
+      title: `Broker ${follower} lags by ${plural(records, 'record')}`,
       detail: `It does not keep up with broker ${own.id}, or does not replicate at all.`
     }))
   ]

@@ -1,4 +1,5 @@
 import { isRedriveGroup } from '@gregor/admin/queues'
+import { roughly } from '@gregor/base/format'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { historyAt } from '../groups/history.ts'
 import { scheduledIn } from '../groups/lag-total.ts'
@@ -8,7 +9,6 @@ import { Recent } from '../vitals/recent.ts'
 import { checkGroups, groupsBehind, LagTrend, NAMED_GROUPS_MAX } from './check-groups.ts'
 import { checkTransactions } from './check-transactions.ts'
 import { unknown, type Verdict } from './conditions.ts'
-import { roughly } from './words.ts'
 
 const GROUPS_FRESH_MS = 5000
 /** All partitions are asked for their producers. */

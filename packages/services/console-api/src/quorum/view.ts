@@ -1,7 +1,7 @@
 import { addressText, BrokerId } from '@gregor/base'
 import type { QuorumState } from '@gregor/admin'
+import { plural } from '@gregor/base/format'
 import type { MetadataImage } from '@gregor/metadata'
-import { counted } from '../overview/words.ts'
 import type { QuorumNode, QuorumView } from './answers.ts'
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
@@ -57,6 +57,6 @@ export function marginOf(
   const noSpare = spare < 0 ? 'that is no majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata`
   return {
     spare,
-    summary: `${up} of ${counted(voters.length, 'voter')} up: ${spare > 0 ? `${spare} may fail` : noSpare}`
+    summary: `${up} of ${plural(voters.length, 'voter')} up: ${spare > 0 ? `${spare} may fail` : noSpare}`
   }
 }

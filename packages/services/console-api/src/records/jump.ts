@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { count } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import { logPlace, partitionOfKey } from '@gregor/client'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'

@@ -1,8 +1,8 @@
 import type { ComponentProps } from 'preact'
+import { countText, plural } from '@gregor/base/format'
 import { query, setQuery } from '../io/location.ts'
 import { SearchField } from './fields.tsx'
 import { Table } from './table.tsx'
-import { countText, plural } from './units.ts'
 
 type SearchedTableProps<Row> = ComponentProps<typeof Table<Row>> & {
   /** What a row is: `group`. */

@@ -1,10 +1,10 @@
 import { useSignal, type Signal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useRef } from 'preact/hooks'
+import { countText } from '@gregor/base/format'
 import { Button } from './button.tsx'
 import { Icon } from './icon.tsx'
 import { sortRows, type SortValue } from './sort-rows.ts'
-import { countText } from './units.ts'
 
 export interface Column<Row> {
   readonly title: string

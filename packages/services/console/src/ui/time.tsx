@@ -1,6 +1,6 @@
+import { durationText } from '@gregor/base/format'
 import { now } from '../io/clock.ts'
 import { timeZone } from '../io/preferences.ts'
-import { durationText } from './units.ts'
 
 /** `2026-03-01 14:05:09.123` in the chosen time zone. Clients can write timestamps that are no date: those stay numbers. */
 export function timeText(ms: number): string {

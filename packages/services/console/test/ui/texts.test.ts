@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from '@jest/globals'
+import { countText, durationText, plural } from '@gregor/base/format'
 import { commandLine } from '../../src/ui/command-line.ts'
 import { visible } from '../../src/ui/hidden-characters.ts'
 import { sortRows } from '../../src/ui/sort-rows.ts'
-import { countText, durationText, plural } from '../../src/ui/units.ts'
 
 describe('hostile names', () => {
   test('show their hidden characters as signs', () => {

@@ -1,7 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { parseTime } from '@gregor/admin'
-import { parseSpan, spanWords } from '@gregor/admin/format/span'
-import { KafkaError } from '@gregor/client'
+import { parseSpan, parseTime, spanWords } from '@gregor/base/format'
 import type { HttpError, HttpRequest } from '@gregor/http'
 import {
   isJsonArray,
@@ -98,13 +96,9 @@ export class Fields {
   time(name: string, expected = 'a time as in 2026-11-21T12:00:00Z, or milliseconds since 1970'): number | undefined {
     const text = this.text(name)
     if (text === undefined || this.json(name) instanceof JsonNumber) return this.long(name)
-    try {
-      // In a query, the plus of a time zone arrives as a space unless it was escaped.
-      const time = parseTime(text.replace(/(?<=:[\d.]{2,12}) (?=\d)/, '+'))
-      if (time >= 0 && Number.isSafeInteger(time)) return time
-    } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-    }
+    // In a query string, an unescaped plus sign in the time zone arrives as a space.
+    const time = parseTime(text.replace(/(?<=:[\d.]{2,12}) (?=\d)/, '+'))
+    if (time !== undefined && time >= 0 && Number.isSafeInteger(time)) return time
     throw this.wrong(name, expected)
   }
 

@@ -1,6 +1,6 @@
 import { nextTurn } from '@gregor/base'
 import { linesOf, LongLineError } from '@gregor/admin'
-import { count } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import { holdBack } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'

@@ -1,7 +1,7 @@
 import { Offset } from '@gregor/base'
 import type { Report } from '@gregor/admin'
-import { type Cell, count, table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { type Cell, table } from '@gregor/admin/format/table'
+import { count, time } from '@gregor/base/format'
 import { OFFSET_INDEX_ENTRY_BYTES, readOffsetEntry, readTimeEntry, TIME_INDEX_ENTRY_BYTES } from '@gregor/log'
 import { type DumpedFile, readAll } from './dumped-file.ts'
 

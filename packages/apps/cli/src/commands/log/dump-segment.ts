@@ -1,6 +1,6 @@
 import type { Report } from '@gregor/admin'
-import { count, printable } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { printable } from '@gregor/admin/format/table'
+import { count, time } from '@gregor/base/format'
 import { scanBatches } from '@gregor/log'
 import {
   BATCH_HEADER_BYTES,

@@ -1,6 +1,6 @@
 import type { Report } from '@gregor/admin'
-import { count, table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { table } from '@gregor/admin/format/table'
+import { count, time } from '@gregor/base/format'
 import { decodeProducerSnapshot } from '@gregor/log'
 import { CommandError } from '../../errors.ts'
 import { type DumpedFile, readAll } from './dumped-file.ts'

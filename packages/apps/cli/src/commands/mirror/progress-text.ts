@@ -1,4 +1,5 @@
-import { count, table } from '@gregor/admin/format/table'
+import { table } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import type { GroupProgress, Progress, TopicProgress } from './progress.ts'
 
 const isCopied = ({ missingPartitions, behind }: TopicProgress): boolean => missingPartitions === 0 && behind === 0

@@ -1,6 +1,6 @@
 import { LongLineError, type Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
-import { count } from '@gregor/admin/format/table'
+import { count } from '@gregor/base/format'
 import { holdBack, ifAllowed, partitionOfKey, PartitionQueues, PartitionWriter } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'

@@ -1,6 +1,6 @@
 import type { Report, Session } from '@gregor/admin'
-import { count } from '@gregor/admin/format/table'
 import { deadLetterFault, jobOf, Mailbox } from '@gregor/admin/queues'
+import { count } from '@gregor/base/format'
 import { ifAllowed } from '@gregor/client'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { SourceRecords } from './source-records.ts'

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import { sizeText } from '@gregor/base'
 import { table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
 import { type DeadLetter, type FoundJob, recordText } from '@gregor/admin/queues'
+import { time } from '@gregor/base/format'
 import { headersJson, jsonOf } from '../consume/print-record.ts'
 
 export interface OpenedLetter {

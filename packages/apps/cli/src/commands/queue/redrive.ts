@@ -1,5 +1,4 @@
 import type { Report, Session } from '@gregor/admin'
-import { count } from '@gregor/admin/format/table'
 import {
   type DeadLetter,
   delayMsOf,
@@ -12,6 +11,7 @@ import {
   retentionMsOf,
   timeNotes
 } from '@gregor/admin/queues'
+import { count } from '@gregor/base/format'
 import { ifAllowed, KafkaError, partitionOfKey } from '@gregor/client'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { RedriveProgress } from './redrive-progress.ts'

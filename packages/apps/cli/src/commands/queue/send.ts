@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { LongLineError, parseSearchTime, type Report } from '@gregor/admin'
-import { time } from '@gregor/admin/format/units'
 import { partitionsOfQueue, whyDelayIsTooLong } from '@gregor/admin/queues'
+import { time } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'

@@ -1,5 +1,5 @@
-import { duration } from '@gregor/admin/format/units'
 import { deadLetterTopicKey, offsetResetKey, priorityKey, type Queue, type Settings } from '@gregor/admin/queues'
+import { duration } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 
 /** What the user has named. Lengths of time are in milliseconds. */

@@ -1,6 +1,5 @@
 import type { Report, Session } from '@gregor/admin'
 import { applyConfigs } from '@gregor/admin/configs'
-import { count } from '@gregor/admin/format/table'
 import { shareOffsets } from '@gregor/admin/groups'
 import {
   deadLetterRules,
@@ -19,6 +18,7 @@ import {
   startAtOldest,
   takesDeadLettersKey
 } from '@gregor/admin/queues'
+import { count } from '@gregor/base/format'
 import { create as createTopic } from '../topics/create.ts'
 import { InvalidInputError, KafkaError, patiently } from '@gregor/client'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'

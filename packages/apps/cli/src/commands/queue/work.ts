@@ -1,5 +1,4 @@
 import type { Report, Session } from '@gregor/admin'
-import { count } from '@gregor/admin/format/table'
 import { shareOffsets } from '@gregor/admin/groups'
 import {
   beginAtEarliest,
@@ -14,6 +13,7 @@ import {
   type Settings,
   settingsOf
 } from '@gregor/admin/queues'
+import { count } from '@gregor/base/format'
 import { ifAllowed, KafkaError, patiently, ShareConsumer } from '@gregor/client'
 import type { Program } from './program.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'

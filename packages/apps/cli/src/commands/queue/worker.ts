@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
-import { duration } from '@gregor/admin/format/units'
 import { recordText } from '@gregor/admin/queues'
+import { duration } from '@gregor/base/format'
 import {
   type Delivery,
   KafkaError,

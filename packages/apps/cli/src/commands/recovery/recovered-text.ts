@@ -1,6 +1,6 @@
 import { sizeText } from '@gregor/base'
 import { printable, table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { time } from '@gregor/base/format'
 import type { RecoveredTopic } from '@gregor/tier'
 
 /** A row for each partition. */

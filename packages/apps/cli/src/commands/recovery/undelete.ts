@@ -1,7 +1,7 @@
 import type { Report, Session } from '@gregor/admin'
 import { table } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
 import { deletedPath, undeletePath } from '@gregor/admin/recovery'
+import { time } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { DeletedTopic, RecoveredTopic } from '@gregor/tier'
 import { askBroker, queryOf, type RecoveryFlags } from './ask-broker.ts'

@@ -1,6 +1,6 @@
 import type { InputOf, Report, Session } from '@gregor/admin'
-import { count } from '@gregor/admin/format/table'
 import { createTopic } from '@gregor/admin/topics'
+import { count } from '@gregor/base/format'
 
 export async function create(session: Session, input: InputOf<typeof createTopic>): Promise<Report> {
   const json = await createTopic.run(session, input)

@@ -1,9 +1,10 @@
 import type { Report, Session } from '@gregor/admin'
 import { type ConfigEntry, configsOf } from '@gregor/admin/configs'
-import { count, list, printable, table } from '@gregor/admin/format/table'
+import { list, printable, table } from '@gregor/admin/format/table'
 import { type MoveProgress, moveText, movingPartitions, progressOf, requiredReplicas } from '@gregor/admin/moves'
 import { isTieredBy, sizesText, tierReports, type TierReports } from '@gregor/admin/tier'
 import { type TopicState, topicStates } from '@gregor/admin/topics'
+import { count } from '@gregor/base/format'
 
 type DescribedTopic = TopicState & {
   readonly configs: readonly ConfigEntry[]

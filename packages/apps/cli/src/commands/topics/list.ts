@@ -1,6 +1,7 @@
 import type { Report, Session } from '@gregor/admin'
-import { count, table } from '@gregor/admin/format/table'
+import { table } from '@gregor/admin/format/table'
 import { metadataWithMoves, requiredReplicas } from '@gregor/admin/moves'
+import { count } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 
 /** `gregor topics list`. */

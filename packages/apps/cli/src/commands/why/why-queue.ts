@@ -1,5 +1,5 @@
 import type { Report, Session } from '@gregor/admin'
-import { count, table } from '@gregor/admin/format/table'
+import { table } from '@gregor/admin/format/table'
 import { totalLag } from '@gregor/admin/groups'
 import type { Finding } from '@gregor/admin/health'
 import { recordText } from '@gregor/admin/queues'
@@ -11,6 +11,7 @@ import {
   recordSentences,
   type ReportQuestion
 } from '@gregor/admin/why'
+import { count } from '@gregor/base/format'
 import { type Address, partitionText } from '@gregor/client'
 
 /** Of so many partitions the first record that is not done is explained. */

@@ -1,9 +1,9 @@
 import type { Report, Session } from '@gregor/admin'
 import { endOffsets, offsetsAt } from '@gregor/admin/consume'
-import { count, printable } from '@gregor/admin/format/table'
-import { time } from '@gregor/admin/format/units'
+import { printable } from '@gregor/admin/format/table'
 import { type DeadLetter, Mailbox, recordText } from '@gregor/admin/queues'
 import { queueFacts, type QueueFacts, queueFindings, type RecordSentences, recordSentences } from '@gregor/admin/why'
+import { count, time } from '@gregor/base/format'
 import { type Address, type FetchPosition, ifAllowed, logPlace, partitionText } from '@gregor/client'
 import { adviceLines } from './why-queue.ts'
 

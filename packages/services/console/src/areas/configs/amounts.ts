@@ -1,4 +1,4 @@
-import { durationText, sizeText } from '../../ui/units.ts'
+import { durationText, sizeText } from '@gregor/base/format'
 
 interface Measure {
   readonly units: Readonly<Record<string, number>>

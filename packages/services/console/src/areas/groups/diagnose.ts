@@ -1,5 +1,5 @@
+import { durationText, plural } from '@gregor/base/format'
 import type { GroupAnswer } from '@gregor/console-api/answers'
-import { durationText, plural } from '../../ui/units.ts'
 import { partitionName } from './offsets.ts'
 
 interface Reason {

@@ -1,6 +1,6 @@
+import { plural } from '@gregor/base/format'
 import type { OffsetMove } from '@gregor/console-api/answers'
 import { commandLine } from '../../ui/command-line.ts'
-import { plural } from '../../ui/units.ts'
 
 export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>
   `${topic}-${partition}`

@@ -1,6 +1,6 @@
+import { plural } from '@gregor/base/format'
 import type { SchemaText } from '@gregor/console-api/answers'
 import { diffArrays } from 'diff'
-import { plural } from '../../ui/units.ts'
 
 export interface ChangedLine {
   readonly kind: 'same' | 'added' | 'removed' | 'folded'

@@ -1,0 +1,3 @@
+export * from './amounts.ts'
+export * from './durations.ts'
+export * from './times.ts'

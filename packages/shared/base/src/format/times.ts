@@ -1,0 +1,21 @@
+const isoTime = /^(\d{4}-\d{2}(?:-\d{2})?)(?:[T ](\d{2}:\d{2}(?::\d{2}(?:[.,]\d+)?)?) ?(Z|[+-]\d{2}(?::?\d{2})?)?)?$/i
+
+/** Formats a timestamp as ISO 8601 in UTC. Returns null if it is out of range or negative, which means "no timestamp". */
+export function time(timestampMs: number): string | null {
+  return timestampMs < 0 || timestampMs > 8.64e15 ? null : new Date(timestampMs).toISOString()
+}
+
+/**
+ * Parses ISO 8601, or milliseconds since 1970. Returns undefined if the text is neither. A time without a zone is in
+ * `defaultZone`; Kafka's own tools assume UTC.
+ */
+export function parseTime(text: string, defaultZone: 'utc' | 'local' = 'utc'): number | undefined {
+  if (/^\d{10,}$/.test(text)) return Number(text)
+  const [, date, clock = '00:00', zone = defaultZone === 'utc' ? 'Z' : ''] = isoTime.exec(text) ?? []
+  if (date === undefined) return undefined
+  // `Date.parse` accepts February 30 and returns a day in March.
+  if (date.length === 10 && new Date(date).getUTCDate() !== Number(date.slice(8))) return undefined
+  const offset = /^[+-]\d{2}$/.test(zone) ? `${zone}:00` : zone.replace(/^(...)(\d{2})$/, '$1:$2').toUpperCase()
+  const parsed = Date.parse(`${date}T${clock.replace(',', '.')}${offset}`)
+  return Number.isNaN(parsed) ? undefined : parsed
+}
