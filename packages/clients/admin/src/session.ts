@@ -1,35 +1,37 @@
 import type { Address, ClientContext } from '@gregor/client'
 
+/** The admin port of a node. The command line uses the address, and a broker uses the node id. */
+export type AdminServer = Address & { readonly id: number }
+
+export interface AdminRequest {
+  /** Default: GET. */
+  readonly method?: 'GET' | 'POST'
+  /** The path and the query. */
+  readonly url: string
+  /** Whether the route checks permissions, and therefore needs the caller's certificate and login. */
+  readonly needsLogin?: boolean
+  readonly timeoutMs?: number | undefined
+}
+
+export interface AdminResponse {
+  readonly status: number
+  readonly text: string
+  /** The Date header. */
+  readonly date?: string | undefined
+}
+
 /** The context in which an operation runs, on the command line or inside a broker. It has no terminal. */
 export interface Session extends ClientContext {
-  /**
-   * The time in the Date header of a node's admin server, in whole seconds, with the duration of the request. Undefined when there is
-   * no answer or no such header.
-   */
-  readonly httpDate: (
-    host: string,
-    port: number,
-    nodeId: number
-  ) => Promise<{ dateMs: number; tookMs: number } | undefined>
-  /** Reads a document of a node's admin server. Rejects when it cannot be reached. */
-  readonly httpGet: (
-    host: string,
-    port: number,
-    path: string,
-    nodeId: number
-  ) => Promise<{ readonly status: number; readonly text: string }>
-  /**
-   * Calls a route of an admin server that checks rights, with the certificate and the login of `--command-config`. Rejects with a
-   * KafkaError when it cannot be reached. Undefined inside a broker, where `httpGet` is in the name of the caller.
-   */
-  readonly httpGetAsUser?: (
-    address: Address,
-    path: string
-  ) => Promise<{ readonly status: number; readonly text: string }>
-  /** The same for a route that changes something, and may take `answerMs` for it. */
-  readonly httpPostAsUser?: (
-    address: Address,
-    path: string,
-    answerMs: number
-  ) => Promise<{ readonly status: number; readonly text: string }>
+  /** Sends one request to the admin port of a node. Rejects with a KafkaError if there is no response. */
+  readonly http: (server: AdminServer, request: AdminRequest) => Promise<AdminResponse>
+  /** The admin port that the user chose. By default, operations try the brokers in turn. */
+  readonly adminAddress?: Address | undefined
+  /** The id of the broker in which the session runs. Undefined on the command line. */
+  readonly nodeId?: number
+  /** Adds details that the Kafka request does not contain, such as an old value, to the audit log. Undefined on the command line. */
+  readonly audit?: (change: {
+    readonly operation: string
+    readonly resource: string
+    readonly details?: string
+  }) => void
 }

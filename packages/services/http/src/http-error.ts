@@ -1,3 +1,4 @@
+import { ConflictError } from '@gregor/admin'
 import { asError } from '@gregor/base'
 import { InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
@@ -52,6 +53,7 @@ export function statusOf(errorCode: number): number {
 export function httpErrorOf(cause: unknown): HttpError {
   if (cause instanceof HttpError) return cause
   if (!(cause instanceof KafkaError)) return new HttpError(500, asError(cause).message, { cause })
+  if (cause instanceof ConflictError) return new HttpError(409, cause.message, { cause })
   if (cause.code !== undefined) return new HttpError(statusOf(cause.code), cause.message, { cause })
   return new HttpError(cause instanceof InvalidInputError ? 400 : 503, cause.message, { cause })
 }

@@ -2,12 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { asError } from '@gregor/base'
-import { linesOf, type Report } from '@gregor/admin'
+import { adminIn, linesOf, type Report } from '@gregor/admin'
 import { Cluster, dialWith, parseBootstrap } from '@gregor/client'
 import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
 import type { ClientSecurity } from './command-config.ts'
-import { httpDate } from './http-date.ts'
-import { httpGet } from './http-get.ts'
 import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
 import { StatusLine } from './status-line.ts'
@@ -20,6 +18,8 @@ export interface ClusterOptions {
   readonly json?: boolean
   /** A file with the settings of Kafka clients, as Kafka's own tools take it. */
   readonly commandConfig?: string
+  /** The address of an admin port. Only commands that need a broker's own state have this option. */
+  readonly admin?: string
 }
 
 /** Runs a command on a cluster and prints its report. Resolves with the exit code; rejects only for bugs. */
@@ -50,11 +50,8 @@ export async function runOnCluster(
         },
         progress: (done, total) => meter?.show(done, total),
         status: (line) => statusLine.show(line),
-        httpDate,
-        httpGet,
-        httpGetAsUser: async (address, path) => (await import('./http-as-user.ts')).httpAsUser(dialing, address, path),
-        httpPostAsUser: async (address, path, answerMs) =>
-          (await import('./http-as-user.ts')).httpAsUser(dialing, address, path, { method: 'POST', answerMs }),
+        http: async (server, request) => (await import('./admin-http.ts')).adminHttp(dialing, server, request),
+        adminAddress: adminIn(options),
         lines: (bytesMax) => linesOf((input = process.stdin), bytesMax),
         secret: (prompt) => readSecret(prompt, stopping),
         terminal: process.stdout.isTTY

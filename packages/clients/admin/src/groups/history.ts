@@ -1,10 +1,8 @@
-import { addressText } from '@gregor/base'
 import { count } from '@gregor/base/format'
-import { KafkaError } from '@gregor/client'
 import { table } from '../format/table.ts'
 import type { Report } from '../report.ts'
 import type { Session } from '../session.ts'
-import { adminPort } from '../admin-port.ts'
+import { callAdminPort, urlWith } from '../admin-port.ts'
 
 /** An event in a group, as its coordinator reports it. */
 interface GroupEvent {
@@ -41,33 +39,10 @@ export async function describeHistories(session: Session, ids: readonly string[]
   return { json: { groups }, text: groups.map(historyText).join('\n\n') }
 }
 
-async function historyOf({ cluster, pause, httpGet }: Session, group: string): Promise<GroupHistory> {
-  const { id, host } = await cluster.coordinatorOf(group, pause)
-  const port = await adminPort(cluster, id)
-  if (port === undefined) {
-    throw new KafkaError(
-      `the history of group ${group} comes from the admin server of its coordinator, broker ${id}, which has no admin server (admin.port)`
-    )
-  }
-  const path = `/groups/history?group=${encodeURIComponent(group)}`
-  const { status, text } = await httpGet(host, port, path, id).catch((cause: unknown) => {
-    const where = `${addressText({ host, port })}, the admin server of broker ${id}`
-    throw new KafkaError(`${where}, cannot be reached from here; check admin.listener and admin.port`, { cause })
-  })
-  const answer = parse(text)
-  if (status === 200 && answer !== undefined) {
-    return { ...(answer as Omit<GroupHistory, 'coordinator'>), coordinator: id }
-  }
-  const { error } = (answer ?? {}) as { readonly error?: string }
-  throw new KafkaError(`group ${group}: broker ${id} did not return its history: ${error ?? `HTTP status ${status}`}`)
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
+async function historyOf(session: Session, group: string): Promise<GroupHistory> {
+  const call = { runsOn: 'coordinator', group, url: urlWith('/groups/history', { group }) } as const
+  const { body, nodeId } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
+  return { ...body, coordinator: nodeId }
 }
 
 /** One line for each event, oldest first. */

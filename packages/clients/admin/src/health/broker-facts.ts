@@ -58,12 +58,14 @@ export async function factsOf(session: Session, broker: KnownBroker): Promise<Br
 
 /** From the Date header of the broker's admin server, whose port is in the config admin.port. */
 async function clockOf(
-  { clock, httpDate }: Session,
+  { clock, http }: Session,
   { host, id }: KnownBroker,
   port: number
 ): Promise<BrokerFacts['clock']> {
-  const answer = await httpDate(host, port, id)
-  if (answer === undefined) return undefined
+  const startedMs = clock.monotonicMs()
+  const response = await http({ host, port, id }, { url: '/healthz', timeoutMs: 2000 }).catch(() => undefined)
+  const answer = { dateMs: Date.parse(response?.date ?? ''), tookMs: clock.monotonicMs() - startedMs }
+  if (Number.isNaN(answer.dateMs)) return undefined
   const aheadMs = answer.dateMs + DATE_STEP_MS / 2 - (clock.wallMs() - answer.tookMs / 2)
   return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(DATE_STEP_MS / 2 + answer.tookMs / 2) }
 }
@@ -71,18 +73,18 @@ async function clockOf(
 /** The brokers of one host may share an admin server: `node` says which of them is asked. Others overlook that. */
 const pathOf = (path: string, { id }: KnownBroker): string => `${path}?node=${id}`
 
-async function unreadyOf({ httpGet }: Session, broker: KnownBroker, port: number): Promise<string | undefined> {
-  const answer = await httpGet(broker.host, port, pathOf('/readyz', broker), broker.id).catch(() => undefined)
+async function unreadyOf({ http }: Session, broker: KnownBroker, port: number): Promise<string | undefined> {
+  const answer = await http({ ...broker, port }, { url: pathOf('/readyz', broker) }).catch(() => undefined)
   return answer?.status === 503 ? answer.text.trim() : undefined
 }
 
 /** From the metrics of the broker: it tells of all its listeners there. */
 async function certificatesOf(
-  { httpGet }: Session,
+  { http }: Session,
   broker: KnownBroker,
   port: number
 ): Promise<NonNullable<BrokerFacts['certificates']>> {
-  const answer = await httpGet(broker.host, port, pathOf('/metrics', broker), broker.id).catch(() => undefined)
+  const answer = await http({ ...broker, port }, { url: pathOf('/metrics', broker) }).catch(() => undefined)
   const found = answer?.text.matchAll(/^gregor_certificate_days_left\{.*?listener="([^"]*)".*?\} (-?\d+)/gm) ?? []
   return Array.from(found, ([, listener = '', days]) => ({ listener, daysLeft: Number(days) }))
 }

@@ -2,7 +2,8 @@ import type { Address } from '@gregor/client'
 import type { TierReport } from '@gregor/tier'
 import type { Session } from '../session.ts'
 import type { ConfigEntry } from '../configs/resources.ts'
-import { askLeaders, type LeaderReports, urlWith } from '../leader-reports.ts'
+import { urlWith } from '../admin-port.ts'
+import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
 /** What the leader of a tiered partition says about it. */
 export interface LeaderTier extends TierReport {

@@ -1,7 +1,8 @@
 import type { Address } from '@gregor/client'
 import type { SharePartitionReport } from '@gregor/share'
 import type { Session } from '../session.ts'
-import { askLeaders, type LeaderReports, urlWith } from '../leader-reports.ts'
+import { urlWith } from '../admin-port.ts'
+import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
 /** What the leader of a partition says about a share group. */
 export interface LeaderReport extends SharePartitionReport {

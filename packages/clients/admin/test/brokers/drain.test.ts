@@ -47,7 +47,7 @@ class FakeCluster {
       cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial: (address) => this.#dial(address) }),
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       stopping: this.stopping.signal,
-      httpGet: (_host, port) => {
+      http: ({ port }) => {
         expect(port).toBe(9644)
         return Promise.resolve({ status: 200, text: JSON.stringify({ stuck: this.stuck }) })
       },

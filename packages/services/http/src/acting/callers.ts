@@ -27,6 +27,7 @@ export class Callers {
     const connection = { ...client, id: -1 }
     const authorizer = client.principal === brokerPrincipal ? undefined : broker.authorizer
     const may: Caller['may'] = (right, name) => authorizer?.rightsOf(connection).has(right, name) ?? true
+    const changed: Caller['changed'] = (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE)
     return {
       principal: client.principal,
       address: client.remoteAddress,
@@ -36,9 +37,11 @@ export class Callers {
         const failure = authorizer?.rightsOf(connection).check(right, name)
         if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
       },
-      changed: (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE),
-      openSession: ({ clientId = client.clientId, timeoutMs = TIMEOUT_MS_BY_DEFAULT } = {}) =>
-        this.#sessions.open({ ...client, clientId }, timeoutMs),
+      changed,
+      openSession: ({ clientId = client.clientId, timeoutMs = TIMEOUT_MS_BY_DEFAULT } = {}) => ({
+        ...this.#sessions.open({ ...client, clientId }, timeoutMs),
+        audit: changed
+      }),
       askBroker: (id, question) => relay.ask(id, client, question)
     }
   }

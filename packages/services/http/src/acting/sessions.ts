@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import { addressText, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
-import type { Session } from '@gregor/admin'
+import { addressText, asError, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
+import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import type { OpenSession } from '../caller.ts'
@@ -17,7 +17,8 @@ export interface SessionPorts {
 
 /** Stands for this broker, whether it is registered or not. */
 const here: HostPort = { host: 'this broker', port: 0 }
-const ADMIN_TIMEOUT_MS = 3000
+/** Longer than the 3 s for which a broker waits for the leaders when it gathers their reports. */
+const ADMIN_TIMEOUT_MS = 4000
 
 /** Gives `gregor` commands and other Kafka clients inside the broker their connections. */
 export class Sessions {
@@ -31,7 +32,7 @@ export class Sessions {
   }
 
   open(client: Client, timeoutMs: number): OpenSession {
-    const { clock, scheduler, random } = this.#ports.node
+    const { nodeId, clock, scheduler, random } = this.#ports.node
     const stop = new AbortController()
     const stopping = stop.signal
     setMaxListeners(0, stopping)
@@ -41,7 +42,8 @@ export class Sessions {
     }
     const cluster = new Cluster({ bootstrap: [here], dial, advice: 'try again, or ask another broker' })
     return {
-      ...this.#adminPaths(client, stopping),
+      nodeId,
+      http: (server, request) => this.#http(client, server.id, { ...request, signal: stopping }),
       cluster,
       clock,
       stopping,
@@ -88,21 +90,17 @@ export class Sessions {
     return found.id
   }
 
-  /** The admin port of another node is seldom open to this one. */
-  #adminPaths(client: Client, signal: AbortSignal): Pick<Session, 'httpGet' | 'httpDate'> {
-    const { node, relay } = this.#ports
-    const get = (nodeId: number, url: string) =>
-      relay.ask(nodeId, client, { method: 'GET', url, signal, timeoutMs: ADMIN_TIMEOUT_MS })
-    return {
-      httpGet: async (_host, _port, path, nodeId) => {
-        const { status, body } = await get(nodeId, path)
-        return { status, text: body.toString() }
-      },
-      httpDate: async (_host, _port, nodeId) => {
-        const startMs = node.clock.monotonicMs()
-        const date = (await get(nodeId, '/healthz').catch(() => undefined))?.headers['date']
-        return date === undefined ? undefined : { dateMs: Date.parse(date), tookMs: node.clock.monotonicMs() - startMs }
-      }
+  /** Relays the request, because the admin port of another node is rarely reachable from this node. */
+  async #http(
+    client: Client,
+    nodeId: number,
+    { method = 'GET', url, timeoutMs = ADMIN_TIMEOUT_MS, signal }: AdminRequest & { readonly signal: AbortSignal }
+  ): Promise<AdminResponse> {
+    try {
+      const { status, headers, body } = await this.#ports.relay.ask(nodeId, client, { method, url, signal, timeoutMs })
+      return { status, text: body.toString(), date: headers['date'] }
+    } catch (cause) {
+      throw new KafkaError(asError(cause).message, { cause })
     }
   }
 }

@@ -1,0 +1,39 @@
+import { once } from 'node:events'
+import { type IncomingMessage, request as send } from 'node:http'
+import { text } from 'node:stream/consumers'
+import type { AdminRequest, AdminResponse } from '@gregor/admin'
+import { addressText, asError, plainAddress } from '@gregor/base'
+import { type Address, type DialOptions, KafkaError, openSocket } from '@gregor/client'
+
+/** Sends a request to an admin port. With `needsLogin`, it uses the same certificate and login as the Kafka connections. */
+export async function adminHttp(
+  dialing: DialOptions,
+  address: Address,
+  { method = 'GET', url, needsLogin = false, timeoutMs = dialing.timeoutMs }: AdminRequest
+): Promise<AdminResponse> {
+  const { tls, sasl }: Partial<DialOptions> = needsLogin ? dialing : {}
+  const tcp = await openSocket(address, Math.min(timeoutMs, dialing.timeoutMs))
+  const socket = tls === undefined ? tcp : await tls.secure(tcp, address, dialing.timeoutMs)
+  try {
+    const isLocal = /^(?:127\.|::1$)/.test(plainAddress(tcp.remoteAddress ?? ''))
+    // SCRAM never sends the password, but HTTP basic authentication does.
+    if (sasl !== undefined && sasl.mechanism !== 'PLAIN' && tls === undefined && !isLocal)
+      throw new Error('the password would be sent in plaintext; use TLS, or run this on the host of a broker')
+    const request = send({
+      method,
+      createConnection: () => socket,
+      path: url,
+      headers: { host: addressText(address) },
+      signal: AbortSignal.timeout(timeoutMs),
+      ...(sasl !== undefined && { auth: `${sasl.user}:${sasl.password}` })
+    })
+    // An error after the headers have arrived also fails the response stream.
+    request.on('error', () => {}).end()
+    const [response] = (await once(request, 'response')) as [IncomingMessage]
+    return { status: response.statusCode ?? 0, text: await text(response), date: response.headers.date }
+  } catch (cause) {
+    throw new KafkaError(asError(cause).message, { cause })
+  } finally {
+    socket.destroy()
+  }
+}
