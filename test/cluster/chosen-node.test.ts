@@ -37,5 +37,7 @@ test('runs the broker', async () => {
 
 test('is named when it is none', async () => {
   const file = join(folder, 'missing')
-  await expect(startWith(file)).rejects.toThrow(`${file} cannot run the brokers: let GREGOR_NODE be the path of a Node`)
+  await expect(startWith(file)).rejects.toThrow(
+    `${file} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`
+  )
 })

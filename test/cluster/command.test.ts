@@ -26,7 +26,7 @@ describe('gregor server', () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'num.partitions': 'three' })
     const { code, stderr } = await gregor('server', file)
     expect(code).toBe(1)
-    expect(stderr).toContain(`${file}:8: num.partitions=three: allowed is a whole number from 1 to 2147483647`)
+    expect(stderr).toContain(`${file}:8: num.partitions=three: expected a whole number from 1 to 2147483647`)
   })
 
   test('a file that is not there is named', async () => {

@@ -145,7 +145,7 @@ describe('on what a broker left that was killed', () => {
       prepare: (at) => edit(join(at, 'data'), /directory\.id=.*/, 'directory.id=another')
     },
     'the folder of an Apache Kafka': {
-      says: /has data of Apache Kafka .*Nothing was changed/,
+      says: /contains Apache Kafka data .*Nothing was changed/,
       prepare: async (at) => {
         await rm(join(at, 'data', 'metadata'), { recursive: true })
         await mkdir(join(at, 'data', '__cluster_metadata-0'))
@@ -183,7 +183,7 @@ describe('on what a broker left that was killed', () => {
     const at = await mkdtemp(join(root, 'port-'))
     const { code, stdout } = await start(at, {})
     other.close()
-    expect(stdout).toMatch(new RegExp(`listen .*127\\.0\\.0\\.1:${port}.*another process uses that port`))
+    expect(stdout).toMatch(new RegExp(`listen .*127\\.0\\.0\\.1:${port}.*another process is using that port`))
     expect(code).toBe(1)
     expect(await contentOf(root)).toEqual(found)
   })

@@ -74,7 +74,7 @@ describe('a node that cannot start says in one sentence why', () => {
     const listeners = settings['listeners']!.replace(/PLAINTEXT:\/\/[^,]*/, `PLAINTEXT://127.0.0.1:${port}`)
     const said = await startFailure({ ...settings, listeners })
     expect(said).toMatch(
-      new RegExp(`on 127\\.0\\.0\\.1:${port} for Kafka clients: another process uses that port.*listeners`)
+      new RegExp(`on 127\\.0\\.0\\.1:${port} for Kafka clients: another process is using that port.*listeners`)
     )
   })
 
@@ -87,14 +87,14 @@ describe('a node that cannot start says in one sentence why', () => {
       'controller.quorum.voters': `1@127.0.0.1:${port}`
     })
     expect(said).toMatch(
-      new RegExp(`127\\.0\\.0\\.1:${port}: another process uses that port.*controller\\.listener\\.names`)
+      new RegExp(`127\\.0\\.0\\.1:${port}: another process is using that port.*controller\\.listener\\.names`)
     )
   })
 
   test('admin.port: its admin port is taken', async () => {
     const port = await takePort()
     const said = await startFailure({ ...(await loneNode(folder)), 'admin.port': String(port) })
-    expect(said).toMatch(new RegExp(`${port}: another process uses that port.*admin\\.port`))
+    expect(said).toMatch(new RegExp(`${port}: another process is using that port.*admin\\.port`))
   })
 
   test('its listener names an address that the host does not have', async () => {
@@ -184,7 +184,7 @@ describe('beside a running broker', () => {
     const { rpcPort } = cluster.layout.brokers[0]!
     const { code } = await run(bin, ['brokers', '--bootstrap', `127.0.0.1:${rpcPort}`], { timeoutMs: 30_000 })
     expect(code).toBe(1)
-    const { line } = await said(new RegExp(`Kafka client connected to port ${rpcPort}, where the nodes`))
+    const { line } = await said(new RegExp(`Kafka client connected to port ${rpcPort}, which carries gRPC traffic`))
     expect(JSON.parse(line)).toMatchObject({
       client: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
       msg: expect.stringContaining(`clients must use PLAINTEXT://127.0.0.1:${unreachable}`)
@@ -222,7 +222,7 @@ describe('beside a running broker', () => {
       'node.id': '2',
       'controller.quorum.voters': alone['controller.quorum.voters']!.replace('1@', '2@')
     })
-    await logged(first, /registered, and serving clients/)
+    await logged(first, /registered and serving clients/)
     const ended = once(nodes[0]!, 'exit')
     nodes.splice(0)[0]!.kill('SIGTERM')
     await ended

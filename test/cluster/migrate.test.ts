@@ -112,7 +112,7 @@ describe('gregor migrate', () => {
     })
     expect(await run(process.execPath, [gregor, 'migrate', '--from', fileOf('empty')])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^gregor: .*has no data of Kafka.*\nNothing was changed\.\n$/)
+      stderr: expect.stringMatching(/^gregor: .*contains no Kafka data.*\nNothing was changed\.\n$/)
     })
   })
 

@@ -83,7 +83,7 @@ describe('a cluster under load', () => {
     await restartAll()
     const report = await doctor()
     expect(report).toMatch(/ok +certificates: 3 certificates/)
-    expect(report).not.toContain('in the clear')
+    expect(report).not.toMatch(/in plaintext|in the clear/)
   }, 240_000)
 
   test('tells who is refused between its nodes', async () => {
@@ -104,7 +104,7 @@ describe('a cluster under load', () => {
   test('loses nothing while each node gets a new certificate and dies', async () => {
     for (const { id } of cluster.layout.brokers) {
       copyFileSync(authority.issue('/CN=node').file, keyStoreOf(id))
-      const renewed = /new connections get the new certificate/
+      const renewed = /new connections use the new certificate/
       await until(`broker ${id} has its new certificate`, () => linesOf(id).some((line) => renewed.test(line)))
       const written = load!.acknowledged.size
       await killBroker(cluster, id)

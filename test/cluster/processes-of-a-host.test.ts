@@ -132,9 +132,7 @@ test('SIGHUP with a bad file changes nothing', async () => {
   const before = await starts()
   await writeProperties(folder, { 'node.id': 'one' })
   host.signal('SIGHUP')
-  await until('it is refused', () =>
-    host.lines.some((line) => /all brokers go on as they are.*node\.id=one/.test(line))
-  )
+  await until('it is refused', () => host.lines.some((line) => /no broker is restarted.*node\.id=one/.test(line)))
   expect(await starts()).toEqual(before)
 })
 

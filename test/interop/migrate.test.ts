@@ -188,7 +188,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     await cp(homeOf(1), copy, { recursive: true, preserveTimestamps: true, filter: isSmall })
     nodes.get(1)!.signal('SIGCONT')
     const refused = await migrate(await writeProperties(copy, settingsOf(1, copy)))
-    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('a copy that was made while Kafka ran') })
+    expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('copied while Kafka was running') })
     await allInSync()
   })
 
@@ -260,7 +260,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     await Promise.all(ids.map(stop))
     expect(await migrate(fileOf(1))).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('already been taken over')
+      stdout: expect.stringContaining('already been migrated')
     })
     expect(await kafkaChecksums()).toEqual(checksums)
     const insideChecksums = () => Promise.all(['a', 'b'].map((disk) => folderChecksums(join(homeOf(2), disk, inside))))

@@ -86,7 +86,7 @@ export function planText({ clusterId, nodeId, brokers, metadata, found, folders,
     .map((kind) => count(metadata[kind], nouns[kind]))
   const total = ({ files, bytes }: Total): string => `${count(files, 'file')} (${sizeText(bytes)})`
   return [
-    `Node ${nodeId} of the Kafka cluster ${clusterId} can be taken over.`,
+    `Node ${nodeId} of the Kafka cluster ${clusterId} can be migrated.`,
     `  brokers   ${brokers.join(', ')}`,
     `  metadata  ${contents.join(', ')}`,
     `  found     ${countsText(found)}`,
@@ -108,13 +108,13 @@ export function outcomeText(outcome: Outcome, start: string, check?: CheckResult
     `Do the same on the other nodes of the cluster, brokers and controllers. Then start Gregor on each:\n\n  ${start}\n\n` +
     'Gregor then checks that it serves everything that was found here. Run this command again to see the result.'
   const texts: Record<Outcome, string> = {
-    built: `Done. The new logs end where Kafka's do, and the coordinators can read and find all their records.\nKafka's files are unchanged: to go back, stop Gregor and start Kafka.\n${next}`,
+    built: `Done. The new logs end at the same offsets as Kafka's, and the coordinators can find and read all their records.\nKafka's files are unchanged: to roll back, stop Gregor and start Kafka.\n${next}`,
     checked: 'This was a dry run: nothing was changed.',
-    'already built': `This node has already been taken over. Nothing was changed.\n${next}`,
-    'in use': `This node has already been taken over, and Gregor has run on it. Nothing was changed. This starts it:\n\n  ${start}`
+    'already built': `This node has already been migrated. Nothing was changed.\n${next}`,
+    'in use': `This node has already been migrated, and Gregor has run on it. Nothing was changed. To start Gregor, run:\n\n  ${start}`
   }
   if (check === undefined) return texts[outcome]
   const listed = check.mismatches.slice(0, LISTED_MISMATCHES_MAX).map((mismatch) => `- ${mismatch}.`)
-  if (check.mismatches.length > listed.length) listed.push('With --json, all errors are listed.')
+  if (check.mismatches.length > listed.length) listed.push('Use --json to list all errors.')
   return [texts[outcome], '', resultText(check), ...listed].join('\n')
 }

@@ -99,7 +99,7 @@ describe('the files of a log', () => {
       await writeFile(inLog(0, suffix), 'x')
     for (const kind of ['delete', 'future', 'stray']) await mkdir(host.path('data', `t-0.0123abcd-${kind}`))
     expect((await host.migrate()).notes).toContain(
-      'left behind: t-0.0123abcd-delete, t-0.0123abcd-future, t-0.0123abcd-stray'
+      'not migrated: t-0.0123abcd-delete, t-0.0123abcd-future, t-0.0123abcd-stray'
     )
     expect(await host.files('t-0')).toHaveLength(14)
     expect((await readdir(host.path('data-gregor'))).filter((name) => name.startsWith('t-'))).toEqual(['t-0'])
@@ -154,7 +154,7 @@ describe('folders', () => {
     // Without one of them Gregor does not start, and does not turn to Kafka's.
     await rm(host.path('b-gregor'), { recursive: true })
     const moved = { logDirs: logDirs.map((dir) => `${dir}-gregor`), metadataDir: `${metadataDir}-gregor` }
-    await expect(openTakenOver(moved, silentLogger)).rejects.toThrow('has built 3 folders, but only')
+    await expect(openTakenOver(moved, silentLogger)).rejects.toThrow('built 3 directories, but only')
     expect(settings()).toEqual({
       'log.dirs': `${host.path('a-gregor')},${host.path('b-gregor')}`,
       'cordoned.log.dirs': host.path('a-gregor'),
@@ -219,7 +219,7 @@ describe('folders', () => {
       .mockImplementation((path, content) =>
         path.endsWith('meta.properties') ? Promise.reject(full) : replaceFile(path, content)
       )
-    expect(await host.refusal()).toContain('There is no room left on the disk')
+    expect(await host.refusal()).toContain('There is no space left on the disk')
   })
 })
 
@@ -236,7 +236,7 @@ describe('a log dir that is the root of a volume', () => {
     expect(notes).toContain('is the root of a volume')
     expect(await readdir(host.folder)).toEqual(['data'])
     await kafkaRuns()
-    expect((await host.migrate()).notes).not.toContain('left behind')
+    expect((await host.migrate()).notes).not.toContain('not migrated')
     for (const name of await readdir(host.path('data')))
       if (name !== inside) await rm(host.path('data', name), { recursive: true })
     expect(logDirsInUse()).toBe(host.path('data', inside))
@@ -303,10 +303,14 @@ describe('nothing is changed, and a sentence says why, with', () => {
   const edit = (name: string, text: string) => writeFile(host.path('data', name), text)
   const v1 = Buffer.from(batchOf(0, 'old')).fill(1, 16, 17)
   test.each<[string, () => unknown, string]>([
-    ['a folder that is missing', () => rm(host.path('data'), { recursive: true }), 'the folder does not exist'],
+    ['a folder that is missing', () => rm(host.path('data'), { recursive: true }), 'the directory does not exist'],
     ["another node's folder", () => edit('meta.properties', 'version=1\nnode.id=2'), 'belongs to node 2'],
-    ['a folder from ZooKeeper', () => edit('meta.properties', 'version=0\nbroker.id=1'), 'Kafka with ZooKeeper'],
-    ['a folder of Gregor', () => edit('meta.properties', 'gregor.quorum.member=true'), 'a folder of Gregor already'],
+    [
+      'a folder from ZooKeeper',
+      () => edit('meta.properties', 'version=0\nbroker.id=1'),
+      'ZooKeeper-based Kafka cluster'
+    ],
+    ['a folder of Gregor', () => edit('meta.properties', 'gregor.quorum.member=true'), 'already a Gregor directory'],
     [
       'a folder that was only formatted',
       () => rm(host.path('data', '__cluster_metadata-0'), { recursive: true }),
@@ -315,17 +319,17 @@ describe('nothing is changed, and a sentence says why, with', () => {
     [
       'a copy from while Kafka ran',
       () => rm(host.path('data', '.kafka_cleanshutdown')),
-      'a copy that was made while Kafka ran'
+      'copied while Kafka was running'
     ],
     [
       'logs of an earlier run',
       () => edit('.kafka_cleanshutdown', '{"brokerEpoch":3}'),
-      'closed in broker epoch 3, but it has 11'
+      'closed in broker epoch 3, but the metadata has epoch 11'
     ],
     [
       'a torn metadata log',
       async () => truncate(metadataLog(), (await stat(metadataLog())).size - 5),
-      'metadata log is torn or damaged'
+      'metadata log is truncated or corrupt'
     ],
     [
       'a wrong byte in it',
@@ -336,7 +340,7 @@ describe('nothing is changed, and a sentence says why, with', () => {
     [
       'a snapshot without its end',
       () => edit('__cluster_metadata-0/00000000000000000002-0000000001.checkpoint', ''),
-      'lacks its end'
+      'checkpoint is truncated'
     ],
     [
       'a log that is newer than the metadata',
@@ -347,10 +351,10 @@ describe('nothing is changed, and a sentence says why, with', () => {
     [
       'a replica that is missing',
       () => rm(host.path('data', 't-0'), { recursive: true }),
-      'counts as having all records of t-0'
+      'this broker has all records of t-0'
     ],
     ['a segment that is missing', () => rm(inLog(4, '.log')), 'shorter than it was when Kafka stopped'],
-    ['a segment that is torn', () => appendFile(inLog(4, '.log'), 'torn'), 'although Kafka has shut down in order'],
+    ['a segment that is torn', () => appendFile(inLog(4, '.log'), 'torn'), 'although Kafka shut down cleanly'],
     [
       'a damaged checkpoint',
       () => edit('log-start-offset-checkpoint', '0\n7\n'),
@@ -359,13 +363,13 @@ describe('nothing is changed, and a sentence says why, with', () => {
     [
       'a compaction that is half done',
       () => rename(inLog(0, '.log'), inLog(0, '.log.swap')),
-      'replaced compacted segments of t-0'
+      'replacing compacted segments of t-0'
     ],
     ['records of an old format', () => writeFile(inLog(0, '.log'), v1), 'message format v1'],
     [
       'other files in the place of Gregor',
       () => mkdir(host.path('data-gregor', 'mine'), { recursive: true }),
-      'has other files'
+      'contains other files'
     ],
     ['no room', () => jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(1024), 'but the disk has 1.0 KiB'],
     [
@@ -382,14 +386,14 @@ describe('nothing is changed, and a sentence says why, with', () => {
   test('a copy by hard links from while Kafka ran', async () => {
     await withLog({}, { ended: 'killed' })
     await link(metadataLog(), host.path('original'))
-    expect(await host.refusal()).toContain('a copy that was made while Kafka ran')
+    expect(await host.refusal()).toContain('copied while Kafka was running')
   })
 
   test('a replica in two log dirs', async () => {
     await withLog()
     await writeKafkaFolder(host.path('b'), { logs: { t: { segments } } })
     expect(await host.refusal({ logDirs: [host.path('data'), host.path('b')] })).toContain(
-      'Two log dirs have a folder of t-0'
+      'More than one log directory contains t-0'
     )
   })
 })
@@ -416,14 +420,14 @@ describe('a second try', () => {
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )
     await expect(start()).rejects.toThrow('was interrupted')
-    expect((await host.migrate()).notes).toContain('An earlier try was interrupted')
+    expect((await host.migrate()).notes).toContain('An earlier attempt was interrupted')
     expect(await host.files('t-0', '.log')).toHaveLength(3)
   })
 
   test('builds anew when only Kafka has run since, and until then Gregor does not start', async () => {
     await again(kafkaRuns)
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
-    expect((await host.migrate()).notes).toContain('Kafka has run since the last try')
+    expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')
     expect((await start())?.metadata).toMatchObject({ endOffset: 6 })
   })
 
@@ -434,6 +438,6 @@ describe('a second try', () => {
 
   test('is refused when both have run', async () => {
     await again(() => Promise.all([kafkaRuns(), gregorRuns()]))
-    expect(await host.refusal()).toContain('Records that only Gregor took would be lost')
+    expect(await host.refusal()).toContain('Records written only to Gregor would be lost')
   })
 })

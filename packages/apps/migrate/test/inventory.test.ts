@@ -71,7 +71,7 @@ describe('gregor migrate', () => {
       { ...offset('stranded', 1), owner: 'another' }
     ])
     const { notes, plan } = await dryRun()
-    for (const words of ['streams groups words', 'Records of later have a type', 'The state of stranded is in'])
+    for (const words of ['streams groups words', 'Records of later have a type', 'The state of stranded is stored in'])
       expect(notes).toContain(words)
     expect(plan.found.offsets).toBe(0)
   })
@@ -83,7 +83,7 @@ describe('gregor migrate', () => {
       if (path.endsWith('meta.properties')) await writeFile(host.path('data-gregor/t-0/00000000000000000000.log'), '')
       return replaceFile(path, content)
     })
-    expect(await host.refusal()).toMatch(/The log of t-0 in .* differs from that in/)
+    expect(await host.refusal()).toMatch(/The log of t-0 in .* differs from the original in/)
   })
 })
 

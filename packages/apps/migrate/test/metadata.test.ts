@@ -106,7 +106,7 @@ describe("Kafka's metadata", () => {
       'gregor.version': 1,
       'metadata.version': 30
     })
-    expect(notes).toContain('group.protocol=streams must change to classic')
+    expect(notes).toContain('group.protocol=streams must switch to classic')
   })
 
   test.each([
@@ -198,7 +198,7 @@ describe('the plan', () => {
     expect(notes.split('\n').map((note) => note.split('.')[0])).toEqual([
       'Broker 3 was down before Kafka stopped',
       'No replica of b-0 is known to be complete',
-      'The replicas of a-0 were out of sync here'
+      "This broker's replicas of a-0 were out of sync"
     ])
   })
 })
@@ -235,7 +235,7 @@ describe('configs', () => {
   test('that Gregor lacks are left behind, in one note for all topics and without their values', async () => {
     const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
     const { image, notes } = await imported(...unknown)
-    expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is left behind: Gregor does not know it')
+    expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is not migrated: it is unknown to Gregor')
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
@@ -245,7 +245,7 @@ describe('configs', () => {
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')
     )
     expect(reasons).toMatch(
-      /remote\.storage\.enable of a is true: part of the records are in remote storage.*\n.*retention\.ms of b is not valid/
+      /remote\.storage\.enable of a is true: some records are in remote storage.*\n.*retention\.ms of b is not valid/
     )
   })
 })

@@ -44,8 +44,8 @@ export function describeHost({ file, processes, warnings }: HostConfig): string 
 type Row = readonly [what: string, value: string]
 
 const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
-  ['memory of each', `${Math.floor(values['gregor.memory.max.bytes'] / 2 ** 20)} MiB`],
-  ['rack of all', rack!]
+  ['memory per process', `${Math.floor(values['gregor.memory.max.bytes'] / 2 ** 20)} MiB`],
+  ['shared rack', rack!]
 ]
 
 /** What another process of the host does not share with the first. */
@@ -61,7 +61,7 @@ function placeInCluster({ nodeId, roles, voters, bootstrapServers }: NodeConfig)
   const quorum =
     voters.length > 0
       ? voters.map((voter) => `${voter.id}@${addressText(voter)}`)
-      : bootstrapServers.map((server) => `known by ${addressText(server)}`)
+      : bootstrapServers.map((server) => `discovered through ${addressText(server)}`)
   return [
     ['node', `${nodeId} (${has.join(' and ')})`],
     ['quorum', quorum.join(', ')]

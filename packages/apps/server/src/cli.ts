@@ -30,10 +30,10 @@ export function gregorProgram(): Command {
     .configureOutput({ outputError: (text, write) => write(inOneLine(text)) })
   program
     .command('server')
-    .description('run one broker in the foreground, or several, from a Kafka server.properties')
-    .argument('<file>', 'a server.properties, as for Apache Kafka in KRaft mode')
-    .option('--check', 'explain the file and list its mistakes, without starting a broker')
-    .addOption(new Option('--of-host <id>', 'a process that `gregor server` starts itself').hideHelp())
+    .description('run one or more brokers in the foreground, from a Kafka server.properties file')
+    .argument('<file>', 'a server.properties file, as for Apache Kafka in KRaft mode')
+    .option('--check', 'summarize the config file and list its errors, without starting a broker')
+    .addOption(new Option('--of-host <id>', 'run as a child process of `gregor server`').hideHelp())
     .action(async (file: string, { check, ...options }: { readonly check?: true; readonly ofHost?: string }) => {
       if (check === true) {
         const { checkConfig } = await import('./check-command.ts')
@@ -49,16 +49,18 @@ export function gregorProgram(): Command {
     .addOption(numberOption('--brokers <count>', 'number of brokers', 3).env('GREGOR_BROKERS'))
     .addOption(new Option('--host <address>', 'address to listen on').default('127.0.0.1').env('GREGOR_HOST'))
     .addOption(numberOption('--port <port>', 'first port for Kafka clients', 9092).env('GREGOR_PORT'))
-    .addOption(numberOption('--rpc-port <port>', 'first port between brokers', 19_092).env('GREGOR_RPC_PORT'))
+    .addOption(
+      numberOption('--rpc-port <port>', 'first port for traffic between brokers', 19_092).env('GREGOR_RPC_PORT')
+    )
     .addOption(numberOption('--admin-port <port>', 'first port for metrics', 9644).env('GREGOR_ADMIN_PORT'))
-    .addOption(new Option('--data <folder>', 'folder for the data').default('./data').env('GREGOR_DATA'))
+    .addOption(new Option('--data <folder>', 'data directory').default('./data').env('GREGOR_DATA'))
     .action(async (options: DevOptions) => {
       const { runDevCluster } = await import('./dev/command.ts')
       process.exitCode = await runDevCluster(options, (line) => console.log(line))
     })
   program
     .command('recover-quorum')
-    .description('make a stopped controller the only voter, after most voters have lost their disks')
+    .description('make a stopped controller the only voter, after a majority of voters have lost their disks')
     .argument('<file>', 'the server.properties of a controller that still has its metadata log')
     .option('--dry-run', 'only show what may be lost; the controller may be running')
     .option('--accept-loss', 'recover even if a majority of the voters may still have their disks')
@@ -85,7 +87,7 @@ function numberOption(flags: string, description: string, value: number): Option
   return new Option(flags, description).default(value).argParser((text) => {
     const parsed = Number(text)
     if (!Number.isInteger(parsed) || parsed < 1 || parsed > 65_535)
-      throw new InvalidArgumentError('a whole number is needed')
+      throw new InvalidArgumentError('expected a whole number')
     return parsed
   })
 }

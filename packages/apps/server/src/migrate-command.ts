@@ -57,7 +57,7 @@ function refuse(reasons: readonly string[]): never {
   const list =
     reasons.length === 1
       ? reasons[0]!
-      : `this node cannot be taken over:\n${reasons.map((reason) => `- ${reason}`).join('.\n')}`
+      : `this node cannot be migrated:\n${reasons.map((reason) => `- ${reason}`).join('.\n')}`
   throw new CommandError(`${list}.\nNothing was changed.`)
 }
 

@@ -11,8 +11,8 @@ export function isFastNode(version: string): boolean {
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (
-    `Node ${version} takes about a quarter more processor time to write records than Node 26. ` +
-    'To change that, have a newer `node` first in PATH when the broker starts'
+    `Node ${version} uses about 25% more CPU time to write records than Node 26. ` +
+    'To use a newer version, put its `node` first in PATH when the broker starts'
   )
 }
 

@@ -13,7 +13,7 @@ import { type GregorNode, startNode } from './node/start-node.ts'
 import { adviseNode } from './node-advice.ts'
 
 const noReload =
-  'SIGHUP changes nothing: a single broker reads its file when it starts. With gregor.processes above 1, SIGHUP restarts one process after the other'
+  'SIGHUP is ignored: a single broker reads its config file only at startup. With gregor.processes above 1, SIGHUP restarts the processes one at a time'
 
 /**
  * One node in this process until SIGTERM or SIGINT. Returns the exit code. `host`: the `gregor server` that this process is one

@@ -11,7 +11,7 @@ export async function runServer(file: string, { ofHost }: ServerOptions = {}): P
     const { joinHost } = await import('./host/io/join-host.ts')
     const host = await joinHost()
     if (host === undefined) {
-      console.error('--of-host is for the processes that `gregor server` starts itself')
+      console.error('--of-host is only for child processes of `gregor server`')
       return 1
     }
     try {

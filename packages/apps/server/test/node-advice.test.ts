@@ -3,7 +3,7 @@ import { nodeAdvice } from '../src/node-advice.ts'
 
 test.each(['20.19.0', '22.24.0'])('Node %s is told what it costs, and how to change that', (version) => {
   expect(nodeAdvice(version)).toMatch(
-    new RegExp(`^Node ${version.replaceAll('.', '\\.')} takes .* more processor time .* PATH`)
+    new RegExp(`^Node ${version.replaceAll('.', '\\.')} uses .* more CPU time .* PATH`)
   )
 })
 

@@ -73,7 +73,7 @@ export class Registry {
     const rules = own.length === 0 && latest !== undefined ? writeRulesOf(state, latest, []) : own
     if (rules.length === 0) return undefined
     const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
-    return `Writers must run ${named}, and Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`
+    return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`
   }
 
   /** The versions with an id or a GUID that the caller may read. Those of `subject` are first. */
@@ -87,9 +87,13 @@ export class Registry {
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
       // The message names no subject, or counting through the ids would list them all.
       if (readable.length === 0)
-        throw new HttpError(403, `${caller.principal} lacks the right Describe on a topic that has this schema.`, {
-          code: 40301
-        })
+        throw new HttpError(
+          403,
+          `${caller.principal} does not have Describe permission on any topic that uses this schema.`,
+          {
+            code: 40301
+          }
+        )
       return readable.sort((a, b) => Number(b.subject === hint) - Number(a.subject === hint))
     })
     return uses ?? []

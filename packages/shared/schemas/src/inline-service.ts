@@ -7,7 +7,7 @@ import type { DecodedPayload, Outcome, Payload, SchemaService, SchemaSource } fr
 const ANSWER_SIZE_MAX = 64 << 20
 const TOO_LARGE = err({
   kind: 'limit',
-  message: 'The converted records are larger than 64 MiB. Use fewer at once.'
+  message: 'The converted records are larger than 64 MiB. Convert fewer records at a time.'
 } as const)
 const CACHED_CODECS_MAX = 200
 const CACHED_TEXT_LENGTH_MAX = 2 << 20

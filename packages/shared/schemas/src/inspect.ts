@@ -4,7 +4,7 @@ import { attempt, Budget } from './refusal.ts'
 import type { InspectOptions, Outcome, SchemaFacts, SchemaFormat, SchemaSource } from './types.ts'
 
 /** Layout and full names can make a schema many times as long as it came, and the broker must hold the result. */
-const characters = (): Budget => new Budget(16 << 20, 'The schema is larger than 16 MiB when it is written out.')
+const characters = (): Budget => new Budget(16 << 20, 'The schema is larger than 16 MiB when fully expanded.')
 
 export function inspectSchema(source: SchemaSource, options: InspectOptions = {}): Outcome<SchemaFacts> {
   const language = languages[source.type]

@@ -83,7 +83,7 @@ const both = (one: string, other: string): StoreError =>
 function firstOf(store: StoreContent): Identity {
   const [identity] = store.identities()
   if (identity !== undefined) return identity
-  throw new StoreError('has no private key: a key store holds the key of this node with its certificates')
+  throw new StoreError("has no private key: a key store must contain this node's key and its certificates")
 }
 
 function trustedIn({ trusted }: StoreContent): readonly X509Certificate[] {
@@ -112,13 +112,13 @@ async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<Stor
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
   if (magic === JKS_MAGIC) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)
   if (magic === JCEKS_MAGIC) {
-    throw new StoreError('is in JCEKS: convert it with keytool -importkeystore -deststoretype pkcs12')
+    throw new StoreError('is a JCEKS store: convert it with keytool -importkeystore -deststoretype pkcs12')
   }
   if (bytes[0] === SEQUENCE_TAG) return (await import('./pkcs12-store.ts')).readPkcs12Store(bytes, passwords)
   const text = bytes.toString()
-  if (!text.includes('-----BEGIN ')) throw new StoreError('is no store in PEM, PKCS12 or JKS')
+  if (!text.includes('-----BEGIN ')) throw new StoreError('is not a PEM, PKCS12 or JKS store')
   if (passwords.store !== undefined) {
-    throw new StoreError('is in PEM, which has no password for the whole file: ssl.key.password is that of its key')
+    throw new StoreError("is a PEM file, which has no store password: use ssl.key.password for the key's password")
   }
   return readPemStore(text, passwords.key)
 }

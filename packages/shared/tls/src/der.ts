@@ -26,7 +26,7 @@ export function firstValue(bytes: Buffer): DerValue {
   }
   const { start, length } = lengthAt(bytes, 1)
   const end = start + length
-  if (end > bytes.length) throw new RangeError('a value is longer than what it is in')
+  if (end > bytes.length) throw new RangeError('a value is longer than its container')
   return { tag, content: bytes.subarray(start, end), whole: bytes.subarray(0, end) }
 }
 

@@ -56,7 +56,7 @@ class Translator {
 
   translate(): TranslatedPattern {
     const { source } = this.#alternatives()
-    if (this.#rest !== '') throw new Error('a parenthesis is closed that was not opened')
+    if (this.#rest !== '') throw new Error('unmatched closing parenthesis')
     return { source, groupNumbers: this.#groupNumbers }
   }
 
@@ -85,7 +85,7 @@ class Translator {
 
   #atom(): Part {
     if (this.#rest.startsWith('(')) return this.#group()
-    if (/^[*+?{]/.test(this.#rest)) throw new Error(`${this.#rest[0]} is no valid quantifier here`)
+    if (/^[*+?{]/.test(this.#rest)) throw new Error(`${this.#rest[0]} is not a valid quantifier here`)
     const [anchor] = this.#take(/^(?:[$^]|\\[AzZ]|\\[bB](?!\{g))/) ?? []
     if (anchor !== undefined) return { source: anchor === '\\Z' ? '$' : anchor, canBeEmpty: true }
     if (this.#take(/^\./)) return { source: '.', canBeEmpty: false }
@@ -98,7 +98,7 @@ class Translator {
     const isCapturing = !this.#takeFlags(/^\(\?([a-zA-Z]*)(?:-([a-zA-Z]*))?:/)
     if (isCapturing) {
       const [opening, name] = this.#take(/^\((?:\?P?<([a-zA-Z]\w*)>|(?!\?))/) ?? []
-      if (opening === undefined) throw new Error(`groups that begin with ${this.#rest.slice(0, 3)} are not supported`)
+      if (opening === undefined) throw new Error(`groups that start with ${this.#rest.slice(0, 3)} are not supported`)
       this.#groupCount++
       if (name !== undefined && this.#groupNumbers.has(name)) throw new Error(`two groups have the name ${name}`)
       if (name !== undefined) this.#groupNumbers.set(name, this.#groupCount)

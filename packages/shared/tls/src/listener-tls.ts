@@ -111,7 +111,7 @@ export class ListenerTls {
   userOf(certificate: X509Certificate): Result<string, string> {
     const subject = subjectName(certificate)
     const name = this.#nameOf(subject)
-    return name === undefined ? err(`no rule of ssl.principal.mapping.rules fits ${printable(subject)}`) : ok(name)
+    return name === undefined ? err(`no rule in ssl.principal.mapping.rules matches ${printable(subject)}`) : ok(name)
   }
 
   /** From now on the stores are those that these values name, if they can work. */
@@ -139,14 +139,14 @@ export class ListenerTls {
       this.#refusal = undefined
       for (const use of this.#onReplaced) use(next.parameters)
       const { serialNumber, validTo } = this.certificate
-      logger.info({ listener, serialNumber, validTo }, 'new connections get the new certificate')
+      logger.info({ listener, serialNumber, validTo }, 'new connections use the new certificate')
     } catch (error) {
       const { message } = asError(error)
       // It is tried again until it works, and told once.
       if (message === this.#refusal) return
       this.#refusal = message
       this.#refusals.inc()
-      logger.error({ listener }, `the old certificate stays in use, because the new one cannot work: ${message}`)
+      logger.error({ listener }, `the old certificate stays in use, because the new one is unusable: ${message}`)
     }
   }
 }
@@ -163,7 +163,7 @@ async function load(options: ListenerTlsOptions, state: string): Promise<Loaded>
   }
   if (values['ssl.client.auth'] !== 'none' && trusted === undefined) {
     throw new StoreError(
-      `it asks for certificates (ssl.client.auth=${values['ssl.client.auth']}), and therefore needs ssl.truststore.location: those that vouch for them`
+      `it requests client certificates (ssl.client.auth=${values['ssl.client.auth']}), and therefore needs ssl.truststore.location with their issuers`
     )
   }
   const parameters = tlsParameters(certificates, values)
@@ -201,7 +201,7 @@ function problemOf(
 ): string | undefined {
   const [own] = next.chain
   if (endMs(next) <= nowMs) return `it expired on ${own!.validTo}`
-  if (Date.parse(own!.validFrom) > nowMs) return `it is valid from ${own!.validFrom} only`
+  if (Date.parse(own!.validFrom) > nowMs) return `it is not valid until ${own!.validFrom}`
   const last = next.chain.at(-1)!
   const missing = before.chain.slice(1).find((issuer) => last !== issuer && last.checkIssued(issuer) && !isRoot(issuer))
   return missing === undefined ? undefined : `the certificate of its issuer is missing: ${subjectName(missing)}`

@@ -4,13 +4,13 @@ export const tlsMetrics = defineMetrics({
   daysLeft: {
     name: 'gregor_certificate_days_left',
     type: 'gauge',
-    help: 'Days until the certificate of a listener expires, or one that vouches for it; negative = it has expired.',
+    help: "Days until a listener's certificate, or a certificate in its chain, expires. Negative if it has expired.",
     labels: ['listener']
   },
   refused: {
     name: 'gregor_certificate_refused_total',
     type: 'counter',
-    help: 'New certificates that a listener could not use, so that it kept the old ones.',
+    help: 'Certificate reloads that failed, so that the listener kept its old certificate.',
     labels: ['listener']
   }
 })

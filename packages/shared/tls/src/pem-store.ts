@@ -15,8 +15,8 @@ export function readPemStore(text: string, keyPassword: string | undefined): Sto
     if (identity !== undefined) return identity
     throw new StoreError(
       certificates.length === 0
-        ? 'has a private key without a certificate: add the certificates, its own first'
-        : 'has a private key that does not belong to its certificates: put together what was issued together'
+        ? 'has a private key without a certificate: add the certificate chain, leaf certificate first'
+        : 'has a private key that does not match its certificates: use the key for which the certificate was issued'
     )
   }
   return { identities: () => keys.map(open), trusted: certificates }
@@ -28,7 +28,9 @@ function privateKey(text: string, password: string | undefined): KeyObject {
   } catch (cause) {
     const encrypted = /ENCRYPTED/.test(text)
     if (!encrypted)
-      throw new StoreError('has a private key that cannot be read: it takes PKCS#8, PKCS#1 and SEC1', { cause })
+      throw new StoreError('has a private key that cannot be read: the supported formats are PKCS#8, PKCS#1 and SEC1', {
+        cause
+      })
     throw new StoreError(
       password === undefined
         ? 'has an encrypted key: set ssl.key.password'

@@ -59,10 +59,12 @@ function openBags(bytes: Buffer, password: string | undefined): Bag[] {
     if (cause instanceof StoreError) throw cause
     // The checksum takes as long as the decryption, so it only serves to explain a failure.
     if (macData !== undefined && macFits(macData, content, password ?? '') === true) {
-      throw new StoreError('cannot be read, although its password is right: convert it to PEM', { cause })
+      throw new StoreError('cannot be read, although its password is correct: convert it to PEM', { cause })
     }
     const why =
-      password === undefined ? 'it has a password, and none is set' : 'its password is wrong, or the file is damaged'
+      password === undefined
+        ? 'it requires a password, but none is set'
+        : 'its password is wrong, or the file is damaged'
     throw new StoreError(`cannot be opened: ${why}`, { cause })
   }
 }
@@ -74,7 +76,7 @@ function openEnvelope(bytes: Buffer): { readonly content: Buffer; readonly macDa
     if (oidText(type!.content) !== Oid.data) throw new Error('unknown content type')
     return { content: octetsOf(fieldsOf(wrapped!)[0]!), macData }
   } catch (cause) {
-    throw new StoreError('is incomplete, or is no store in PEM, PKCS12 or JKS', { cause })
+    throw new StoreError('is incomplete, or is not a PEM, PKCS12 or JKS store', { cause })
   }
 }
 
@@ -108,5 +110,5 @@ function openKey({ type, value }: Bag, passwords: StorePasswords): KeyObject {
       cause = error
     }
   }
-  throw new StoreError('has a key that neither ssl.keystore.password nor ssl.key.password opens', { cause })
+  throw new StoreError('has a key that cannot be decrypted with ssl.keystore.password or ssl.key.password', { cause })
 }

@@ -22,7 +22,7 @@ export function compileMappingRules(text: string): NameMapping {
     const found = ruleText.exec(text)
     if (found === null) {
       throw new Error(
-        `"${text.slice(at).trim()}" is no rule: use RULE:pattern/replacement/, with L or U behind it, or DEFAULT`
+        `"${text.slice(at).trim()}" is not a valid rule: use RULE:pattern/replacement/, optionally followed by L or U, or DEFAULT`
       )
     }
     const [, isDefault, pattern, replacement = '', letters] = found
@@ -69,7 +69,7 @@ function compilePattern(pattern: string): CompiledPattern {
     const { source, groupNumbers } = translateJavaPattern(pattern)
     return { pattern, regex: RE2JS.compile(source), groupNumbers }
   } catch (cause) {
-    throw new Error(`the pattern ${pattern} does not work here: ${asError(cause).message}`, { cause })
+    throw new Error(`the pattern ${pattern} cannot be used: ${asError(cause).message}`, { cause })
   }
 }
 

@@ -34,7 +34,7 @@ export function tlsParameters(
   const [minVersion] = versions
   if (minVersion === undefined) {
     throw new StoreError(
-      'ssl.enabled.protocols needs TLSv1.3 or TLSv1.2, with a cipher of this version in ssl.cipher.suites'
+      'ssl.enabled.protocols must include TLSv1.3 or TLSv1.2, and ssl.cipher.suites must include a cipher for that version'
     )
   }
   return {

@@ -92,7 +92,7 @@ describe('the certificates of a listener', () => {
     expect(tls.certificate.subject).toBe('CN=second')
     expect(world.values.get('gregor_certificate_refused_total')).toBe(1)
     expect(world.logged.at(-1)).toMatch(
-      /old certificate stays in use.*\/own\.pem has a private key that does not belong/
+      /old certificate stays in use.*\/own\.pem has a private key that does not match/
     )
     expect(world.logged).toHaveLength(2)
 
@@ -152,8 +152,8 @@ describe('the certificates of a listener', () => {
     ['no key store', {}, 'it needs a certificate: set ssl.keystore.location'],
     ['a missing file', { 'ssl.keystore.location': '/none' }, 'ssl.keystore.location=/none does not exist'],
     ['a file without a key', { 'ssl.keystore.location': '/ca.pem' }, '/ca.pem has no private key'],
-    ['another file', { 'ssl.keystore.location': '/text' }, '/text is no store in PEM, PKCS12 or JKS'],
-    ['a password for PEM', { ...settings, 'ssl.keystore.password': 'x' }, 'is in PEM, which has no password'],
+    ['another file', { 'ssl.keystore.location': '/text' }, '/text is not a PEM, PKCS12 or JKS store'],
+    ['a password for PEM', { ...settings, 'ssl.keystore.password': 'x' }, 'is a PEM file, which has no store password'],
     ['a key alone', { 'ssl.keystore.key': 'x' }, 'ssl.keystore.key also needs ssl.keystore.certificate.chain'],
     ['two stores', { ...settings, 'ssl.keystore.key': 'x' }, 'ssl.keystore.location and ssl.keystore.key are both set'],
     [
@@ -162,11 +162,15 @@ describe('the certificates of a listener', () => {
       '(ssl.client.auth=required), and therefore needs ssl.truststore.location'
     ],
     ['unknown ciphers', { ...settings, 'ssl.cipher.suites': 'NONE' }, 'TLS cannot use ssl.cipher.suites'],
-    ['old versions only', { ...settings, 'ssl.enabled.protocols': 'TLSv1' }, 'ssl.enabled.protocols needs TLSv1.3'],
+    [
+      'old versions only',
+      { ...settings, 'ssl.enabled.protocols': 'TLSv1' },
+      'ssl.enabled.protocols must include TLSv1.3'
+    ],
     [
       'a wrong rule',
       { ...settings, 'ssl.principal.mapping.rules': 'CN' },
-      'ssl.principal.mapping.rules: "CN" is no rule'
+      'ssl.principal.mapping.rules: "CN" is not a valid rule'
     ]
   ])('%s stops the start, with what to do', async (_, given, message) => {
     const world = new World()

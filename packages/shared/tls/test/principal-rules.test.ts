@@ -51,9 +51,9 @@ describe('rules that map a certificate to a user', () => {
     ['RULE:(?U)CN=(.*)/$1/', 'the flag U is not supported'],
     ['RULE:CN=(.*)*/$1/', '* repeats something that can be empty'],
     [String.raw`RULE:CN=(.)\12/$1/`, String.raw`\1 is not supported`],
-    ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is no rule: use RULE:pattern/replacement/'],
-    ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) does not work here'],
-    ['RULE:(a++)/a/', 'the pattern (a++) does not work here'],
+    ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is not a valid rule: use RULE:pattern/replacement/'],
+    ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) cannot be used'],
+    ['RULE:(a++)/a/', 'the pattern (a++) cannot be used'],
     ['RULE:^CN=(.*)$/$2/', 'the pattern ^CN=(.*)$ has no group 2']
   ])('%s is refused', (rules, message) => {
     expect(() => compileMappingRules(rules)).toThrow(message)

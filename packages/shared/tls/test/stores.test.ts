@@ -60,9 +60,9 @@ describe('key stores as people have them', () => {
     ['rsa.jks', {}, 'ssl.key.password is wrong'],
     ['ec.jks', { 'ssl.keystore.password': 'wrong' }, 'password is wrong, or the file is damaged'],
     ['ec.p12', { 'ssl.keystore.password': 'wrong' }, 'its password is wrong'],
-    ['old.p12', { 'ssl.keystore.password': '' }, 'it has a password, and none is set'],
-    ['key-password.p12', {}, 'neither ssl.keystore.password nor ssl.key.password opens'],
-    ['md5-des.p12', {}, 'an algorithm that is not supported (1.2.840.113549.1.5.3)'],
+    ['old.p12', { 'ssl.keystore.password': '' }, 'it requires a password, but none is set'],
+    ['key-password.p12', {}, 'cannot be decrypted with ssl.keystore.password or ssl.key.password'],
+    ['md5-des.p12', {}, 'an unsupported algorithm (1.2.840.113549.1.5.3)'],
     ['trust.p12', {}, 'has no private key']
   ])('%s with %j: what is wrong', async (name, more, message) => {
     const values = { 'ssl.keystore.location': store(name), 'ssl.keystore.password': 'changeit', ...more }

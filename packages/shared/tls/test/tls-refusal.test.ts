@@ -3,13 +3,13 @@ import { badCertificate, tlsRefusal } from '../src/tls-refusal.ts'
 
 // The codes are those that Node gives for handshakes with openssl s_client, Java and librdkafka.
 test.each([
-  ['ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE', 'no certificate', 'ssl.keystore.location at the client'],
+  ['ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE', 'no certificate', 'ssl.keystore.location on the client'],
   ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', 'refused by client', 'does not trust the certificate of this broker'],
   ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN', 'refused by client', 'does not trust the certificate of this broker'],
   ['ERR_SSL_UNSUPPORTED_PROTOCOL', 'version', 'ssl.enabled.protocols'],
   ['ERR_SSL_NO_SHARED_CIPHER', 'cipher', 'ssl.cipher.suites'],
   ['ERR_TLS_HANDSHAKE_TIMEOUT', 'timeout', 'in time'],
-  ['ECONNRESET', 'closed by client', 'its log says why'],
+  ['ECONNRESET', 'closed by client', "check the client's log"],
   ['ERR_SSL_SOMETHING_NEW', 'other', 'the words of OpenSSL']
 ])('%s: %s', (code, reason, what) => {
   expect(tlsRefusal({ authorizationError: undefined, code, message: 'the words of OpenSSL' })).toEqual({
@@ -20,6 +20,6 @@ test.each([
 
 test('the name in a refused certificate cannot write lines of its own into the log', () => {
   expect(badCertificate('CERT_HAS_EXPIRED', 'CN=x\nall is well').what).toBe(
-    'showed the certificate of CN=x?all is well, which has expired: renew it (CERT_HAS_EXPIRED)'
+    'presented the certificate of CN=x?all is well, which has expired: renew it (CERT_HAS_EXPIRED)'
   )
 })

@@ -75,7 +75,7 @@ export class BrokerProcess {
 
   /** Why it does not serve clients yet. */
   get detail(): string {
-    return this.#node?.readiness.detail ?? 'it opens its logs'
+    return this.#node?.readiness.detail ?? 'it is opening its logs'
   }
 
   /** Resolves when it serves clients; rejects when it cannot start. */
@@ -106,7 +106,7 @@ export class BrokerProcess {
     if (this.#process.dead) return
     const { surroundings, disk, config, port } = this.#options
     this.#process.dead = true
-    surroundings.log.logger(config.nodeId).info({}, `the process ended: ${reason.message}`)
+    surroundings.log.logger(config.nodeId).info({}, `the process exited: ${reason.message}`)
     disk.kill()
     surroundings.time.clear(this.#process)
     surroundings.peers.gone(this.#process, true)

@@ -84,7 +84,7 @@ export class TestCluster implements AsyncDisposable {
     const call = `leaderOf('${topic}', ${partition})`
     const found = this.#serving(call).image.topicByName(topic)?.partitions[partition]
     if (found === undefined) throw new MisuseError(call, 'there is no such partition')
-    if (found.leader < 0) throw new Error(`${call}: the partition has no leader now`)
+    if (found.leader < 0) throw new Error(`${call}: the partition currently has no leader`)
     return this.#machine(call, found.leader)
   }
 
@@ -195,7 +195,7 @@ export class TestCluster implements AsyncDisposable {
   #machine(call: string, id: number): BrokerMachine {
     this.#checkRunning(call)
     const machine = this.#machines[id - 1]
-    if (machine === undefined) throw new MisuseError(call, `the brokers are 1 to ${this.#machines.length}`)
+    if (machine === undefined) throw new MisuseError(call, `valid broker ids are 1 to ${this.#machines.length}`)
     return machine
   }
 
@@ -205,7 +205,7 @@ export class TestCluster implements AsyncDisposable {
     const [newest] = this.#machines
       .flatMap(({ serving }) => serving ?? [])
       .sort((left, right) => right.image.appliedIndex - left.image.appliedIndex)
-    if (newest === undefined) throw new MisuseError(call, 'no broker runs: call restart() on one')
+    if (newest === undefined) throw new MisuseError(call, 'no broker is running: call restart() on one')
     return newest
   }
 
@@ -225,7 +225,7 @@ export class TestCluster implements AsyncDisposable {
       if (isSettled && errors.length === 0) return
       if (this.#time.nowMs > endMs) {
         const names = errors.map((code) => errorInfo(code).name)
-        throw new Error(`${call}: groups cannot be deleted: ${names.join() || 'their coordinators still move'}`)
+        throw new Error(`${call}: groups cannot be deleted: ${names.join() || 'their coordinators are still moving'}`)
       }
       await new Promise<void>((resolve) =>
         this.#time.plan({ delayMs: AGAIN_MS, process: undefined, label: call, run: resolve })

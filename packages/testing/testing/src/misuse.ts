@@ -19,5 +19,5 @@ export function checkName(call: string, what: string, name: string, known: reado
 /** Refuses a number that is not whole, or too small. */
 export function checkCount(call: string, what: string, count: number, least: number): void {
   if (Number.isInteger(count) && count >= least) return
-  throw new MisuseError(call, `${what} is ${count}, but must be a whole number from ${least}`)
+  throw new MisuseError(call, `${what} is ${count}, but must be an integer of at least ${least}`)
 }

@@ -65,7 +65,6 @@ function checkedTexts(settings: BrokerSettings): ReadonlyMap<string, string> {
   for (const { key, nearest } of unknown) {
     throw new MisuseError(call, `there is no config ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
   }
-  for (const { key, value, allowed } of problems)
-    throw new MisuseError(call, `${key} is ${value}; allowed is ${allowed}`)
+  for (const { key, value, allowed } of problems) throw new MisuseError(call, `${key} is ${value}; expected ${allowed}`)
   return texts
 }

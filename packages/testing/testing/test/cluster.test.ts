@@ -243,9 +243,9 @@ describe('createCluster', () => {
   })
 
   test.each([
-    [{ brokers: 0 }, 'createCluster: brokers is 0, but must be a whole number from 1'],
+    [{ brokers: 0 }, 'createCluster: brokers is 0, but must be an integer of at least 1'],
     [{ config: { 'num.partition': 3 } }, 'there is no config num.partition; did you mean num.partitions?'],
-    [{ config: { 'num.partitions': 0 } }, 'num.partitions is 0; allowed is a whole number from 1'],
+    [{ config: { 'num.partitions': 0 } }, 'num.partitions is 0; expected a whole number from 1'],
     [{ config: { listeners: 'PLAINTEXT://:9092' } }, 'the cluster itself sets listeners']
   ])('refuses %j', async (options, problem) => {
     await expect(createCluster(options as object)).rejects.toThrow(problem)
@@ -254,7 +254,7 @@ describe('createCluster', () => {
 
 describe('a misused call says what is wrong', () => {
   test.each<[string, (cluster: TestCluster) => unknown]>([
-    ['broker(4): the brokers are 1 to 3', (used) => used.broker(4)],
+    ['broker(4): valid broker ids are 1 to 3', (used) => used.broker(4)],
     ["leaderOf('nothing', 0): there is no such partition", (used) => used.leaderOf('nothing')],
     ['partition([1], [1,2]): broker 1 is on both sides', (used) => used.partition([1], [1, 2])],
     [
@@ -262,11 +262,11 @@ describe('a misused call says what is wrong', () => {
       (used) => used.failNext('Produse' as 'Produce', { error: 'NOT_CONTROLLER' })
     ],
     [
-      "failNext('Heartbeat'): such a request names no topic",
+      "failNext('Heartbeat'): this type of request has no topic",
       (used) => used.failNext('Heartbeat', { error: 'NOT_COORDINATOR', topic: 'orders' })
     ],
     [
-      "failNext('Produce'): there is no broker 9; they are 1 to 3",
+      "failNext('Produce'): there is no broker 9; valid broker ids are 1 to 3",
       (used) => used.failNext('Produce', { error: 'NOT_CONTROLLER', broker: 9 })
     ]
   ])('%s', (problem, call) => {

@@ -20,11 +20,11 @@ export const verdictOf = ({ pending, mismatches }: CheckResult): 'passed' | 'fai
 export function resultText(result: CheckResult): string {
   const { pending, served, changed, mismatches } = result
   const since = changed === 0 ? '' : ` Another ${changed} changed after Kafka stopped on this node.`
-  const counts = `Of what Kafka's files on this node hold, the cluster serves ${countsText(served)}.${since}`
+  const counts = `The cluster serves ${countsText(served)} from Kafka's files on this node.${since}`
   const texts = {
     passed: `The migration check passed. ${counts}`,
-    pending: `The migration check is not finished: it waits for ${someOf(pending)}. All nodes must be running.`,
-    failed: `The migration check FAILED with ${count(mismatches.length, 'error')}. ${counts} Keep Kafka's files: they are the way back.`
+    pending: `The migration check is still waiting for ${someOf(pending)}. All nodes must be running.`,
+    failed: `The migration check FAILED with ${count(mismatches.length, 'error')}. ${counts} Keep Kafka's files: you need them to roll back.`
   }
   return texts[verdictOf(result)]
 }

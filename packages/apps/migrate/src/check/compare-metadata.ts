@@ -30,7 +30,9 @@ export function compareMetadata(
   return {
     served: { topics: topics.length - lostTopics.length, acls: acls.length - lostAcls.length },
     mismatches: [
-      ...lostTopics.map(({ name }) => `Topic ${name} is missing, or has other partitions or replicas than in Kafka`),
+      ...lostTopics.map(
+        ({ name }) => `Topic ${name} is missing, or its partitions or replicas differ from those in Kafka`
+      ),
       ...lostAcls.map((acl) => `The ACL ${acl} is missing`)
     ]
   }

@@ -99,7 +99,9 @@ async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
       : log.name
   })
   if (different.length > 0)
-    refuse(`The log of ${someOf(different)} in ${target} differs from that in ${path}. Check the disk, and try again`)
+    refuse(
+      `The log of ${someOf(different)} in ${target} differs from the original in ${path}. Check the disk and try again`
+    )
 }
 
 function writeMarker(kafkaFolder: string, marker: Marker): Promise<void> {

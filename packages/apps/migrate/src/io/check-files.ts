@@ -11,7 +11,7 @@ async function readJson<Content>(path: string): Promise<Content | undefined> {
   try {
     return JSON.parse(await readFile(path, 'utf8')) as Content
   } catch (cause) {
-    throw new Error(`${path} cannot be read. Restore it, or delete it to skip the check of the migration`, { cause })
+    throw new Error(`${path} cannot be read. Restore it, or delete it to skip the migration check`, { cause })
   }
 }
 

@@ -78,5 +78,5 @@ function logResult(result: CheckResult, { metadataDir, logger }: Place): void {
   if (verdictOf(result) === 'passed') return logger.info(fields, resultText(result))
   for (const mismatch of result.mismatches.slice(0, LOGGED_MISMATCHES_MAX)) logger.error({}, mismatch)
   const file = join(metadataDir, CHECK_FILE)
-  logger.error(fields, `${resultText(result)} ${file} lists all errors. Delete it when you have dealt with them`)
+  logger.error(fields, `${resultText(result)} ${file} lists all errors. Delete that file once you have resolved them`)
 }

@@ -11,7 +11,7 @@ export function readMarker(folder: string): Marker | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Marker
   } catch (cause) {
-    throw new Error(`${path} cannot be read: restore it, or give this user the right to read it`, { cause })
+    throw new Error(`${path} cannot be read: restore it, or give this user permission to read it`, { cause })
   }
 }
 

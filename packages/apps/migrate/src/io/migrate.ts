@@ -46,13 +46,11 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   if (earlier === 'built') return 'already built'
   if (earlier === 'in use') return 'in use'
   const findings = new Findings()
-  if (earlier === 'unfinished') findings.note("An earlier try was interrupted. Gregor's folders are built anew")
+  if (earlier === 'unfinished') findings.note("An earlier attempt was interrupted. Rebuilding Gregor's directories")
   if (earlier === 'outdated')
-    findings.note("Kafka has run since the last try, and Gregor has not. Gregor's folders are built anew")
+    findings.note("Kafka has run since the last attempt, and Gregor has not. Rebuilding Gregor's directories")
   if (earlier === 'unchecked')
-    findings.note(
-      'An earlier version of Gregor has built the directories, and has not run on them. They are built again'
-    )
+    findings.note('An earlier version of Gregor built the directories but never ran on them. Rebuilding them')
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
   const found = await readNode(node, { isRunning, findings })
   const { image, clusterId } = found
@@ -88,7 +86,7 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
     check: async () => {
       await checkStopped(node)
       const hasStarted = (kafkaLogEnd(node.metadataDir) ?? '') !== logEnd || (await findEarlierTry(node)) === 'in use'
-      if (hasStarted) refuse('Kafka or Gregor was started meanwhile. Stop it, and try again')
+      if (hasStarted) refuse('Kafka or Gregor was started during the migration. Stop it and try again')
     }
   })
   return 'built'
@@ -117,10 +115,10 @@ function originOf(
 function explained(error: unknown): unknown {
   const { code, message } = asError(error) as NodeJS.ErrnoException
   if (error instanceof FolderLockedError)
-    return new MigrationRefused([`Gregor, or another \`gregor migrate\`, is running: ${message}`])
+    return new MigrationRefused([`Gregor or another \`gregor migrate\` is running: ${message}`])
   if (code === 'ENOSPC' || code === 'EDQUOT')
-    return new MigrationRefused([`There is no room left on the disk (${message}). Make room, and try again`])
+    return new MigrationRefused([`There is no space left on the disk (${message}). Free some space and try again`])
   if (code === 'EACCES' || code === 'EPERM')
-    return new MigrationRefused([`${message}. Try again as the user who runs Kafka`])
+    return new MigrationRefused([`${message}. Try again as the user that runs Kafka`])
   return code?.startsWith('E') === true && !code.startsWith('ERR_') ? new MigrationRefused([message]) : error
 }

@@ -137,6 +137,6 @@ async function findEnd(folder: string, base: number | undefined, files: FoundLog
   const tornAt = await scanFile(path, from, (buffer, at) => (end = lastOffsetOf(buffer, at) + 1))
   if (tornAt === undefined && (from === 0 || end > base)) return end
   return refuse(
-    `${path} has no valid batch at byte ${tornAt ?? from}, although Kafka has shut down in order. Restore the file, or let Kafka copy this replica anew`
+    `${path} has no valid batch at byte ${tornAt ?? from}, although Kafka shut down cleanly. Restore the file, or let Kafka rebuild this replica from the leader`
   )
 }

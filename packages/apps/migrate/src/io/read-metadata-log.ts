@@ -29,7 +29,7 @@ export async function readMetadataLog(metadataDir: string, state: KafkaState): P
     snapshotName.exec(names.findLast((name) => snapshotName.test(name)) ?? '') ?? []
   if (snapshot !== undefined) {
     await readFile(join(folder, snapshot), { mayBeTorn: false }, (buffer, at) => replay.batch(buffer, at))
-    if (!replay.hasSeenFooter) damaged(`${join(folder, snapshot)} lacks its end`)
+    if (!replay.hasSeenFooter) damaged(`${join(folder, snapshot)} is truncated`)
   }
   let position = { epoch: Number(epoch), endOffset: Number(end) }
   let lastWrite: KafkaMetadata['lastWrite']
@@ -69,6 +69,6 @@ async function readFile(
 
 function damaged(how: string): never {
   return refuse(
-    `Kafka's metadata log is torn or damaged: ${how}. Kafka can repair it from the other nodes. ${restartKafka}`
+    `Kafka's metadata log is truncated or corrupt: ${how}. Kafka can repair it from the other nodes. ${restartKafka}`
   )
 }

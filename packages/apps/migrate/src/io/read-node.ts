@@ -34,7 +34,7 @@ export async function checkStopped(node: KafkaNode): Promise<void> {
   const lock = await heldLock(node)
   if (lock === undefined) return
   refuse(
-    `Kafka is still running: a process has locked ${lock}. Stop all nodes of the cluster, wait until they have ended, and try again. Only --dry-run works while Kafka runs`
+    `Kafka is still running: a process has locked ${lock}. Stop all nodes of the cluster, wait until they have exited, and try again. Only --dry-run works while Kafka is running`
   )
 }
 
@@ -48,7 +48,7 @@ export async function readNode(
   for (const folder of folders) clusters.add(await clusterOf(folder, node))
   if (clusters.size > 1)
     refuse(
-      `The folders ${folders.join(', ')} belong to different clusters (${[...clusters].join(', ')}). Correct log.dirs`
+      `The directories ${folders.join(', ')} belong to different clusters (${[...clusters].join(', ')}). Correct log.dirs`
     )
   if (!existsSync(join(node.metadataDir, KAFKA_METADATA_FOLDER))) {
     refuse(
@@ -75,17 +75,16 @@ async function clusterOf(folder: string, { nodeId }: KafkaNode): Promise<string>
   const text = await readText(path)
   if (text === undefined) {
     refuse(
-      `${folder} has no data of Kafka: ${existsSync(folder) ? 'meta.properties is missing' : 'the folder does not exist'}. Run this on the host of node ${nodeId}, with all its disks mounted`
+      `${folder} contains no Kafka data: ${existsSync(folder) ? 'meta.properties is missing' : 'the directory does not exist'}. Run this command on the host of node ${nodeId}, with all its disks mounted`
     )
   }
   const values = new Map(parseProperties(text).map(({ key, value }) => [key, value]))
-  if (values.has('gregor.quorum.member'))
-    refuse(`${folder} is a folder of Gregor already. There is nothing to take over`)
+  if (values.has('gregor.quorum.member')) refuse(`${folder} is already a Gregor directory. There is nothing to migrate`)
   if (values.get('version') === '0')
-    refuse(`${folder} is from Kafka with ZooKeeper. Migrate that cluster to KRaft first, with Kafka 3.9`)
+    refuse(`${folder} belongs to a ZooKeeper-based Kafka cluster. Migrate that cluster to KRaft first, with Kafka 3.9`)
   if (values.get('node.id') !== String(nodeId)) {
     refuse(
-      `${folder} belongs to node ${values.get('node.id')} according to ${path}, but node.id is ${nodeId}. Use the file of that node`
+      `${folder} belongs to node ${values.get('node.id')} according to ${path}, but node.id is ${nodeId}. Use that node's config file`
     )
   }
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
@@ -111,13 +110,13 @@ async function checkKilled(
 ): Promise<void> {
   if (!(await isOriginal(metadata))) {
     refuse(
-      `Kafka has not shut down on ${metadataDir}: the folder seems to be a copy that was made while Kafka ran, and may lack records that were acknowledged. ` +
-        'Stop Kafka in order, and take over the folders that it has left'
+      `Kafka did not shut down on ${metadataDir}: the directory appears to have been copied while Kafka was running, and may be missing acknowledged records. ` +
+        'Shut Kafka down cleanly and migrate its original directories'
     )
   }
   if (!roles.broker) return
   findings.note(
-    'Kafka was killed on this node. The first start checks the ends of its logs, and replicas that were shut down in order are preferred as leaders'
+    'Kafka was killed on this node. Gregor verifies the tail of each log on first start, and prefers cleanly shut down replicas as leaders'
   )
 }
 
@@ -128,11 +127,11 @@ function lastRun(
   cleanEpochs: readonly number[] | undefined
 ): Origin['run'] {
   const broker = image.brokers.get(nodeId)
-  if (broker === undefined) refuse(`Kafka's metadata does not know broker ${nodeId}. ${restartKafka}`)
+  if (broker === undefined) refuse(`Broker ${nodeId} is not registered in Kafka's metadata. ${restartKafka}`)
   if (cleanEpochs?.some((epoch) => epoch !== broker.epoch)) {
     refuse(
-      `The log dirs do not fit to Kafka's metadata log: they were closed in broker epoch ${[...new Set(cleanEpochs)].join(' and ')}, but it has ${broker.epoch}. ` +
-        `Something is from a backup or has lost its end, or the broker could not join its cluster at the last start. ${restartKafka}`
+      `The log directories do not match Kafka's metadata log: they were closed in broker epoch ${[...new Set(cleanEpochs)].join(' and ')}, but the metadata has epoch ${broker.epoch}. ` +
+        `A directory was restored from a backup or truncated, or the broker could not join its cluster when it last started. ${restartKafka}`
     )
   }
   return { incarnationId: kafkaIncarnationId(broker.incarnationId), wasKilled: cleanEpochs === undefined }

@@ -47,8 +47,8 @@ export function refuseKafkaFolder({ logDirs, metadataDir }: Folders): void {
   const found = [metadataDir, ...logDirs].find((folder) => existsSync(join(folder, KAFKA_METADATA_FOLDER)))
   if (found === undefined) return
   throw new Error(
-    `${found} has data of Apache Kafka (${KAFKA_METADATA_FOLDER}). Nothing was changed: Kafka can still use the folder. ` +
-      'To take it over, stop Kafka and run `gregor migrate --from FILE` with this config file. To begin empty, set log.dirs to new folders'
+    `${found} contains Apache Kafka data (${KAFKA_METADATA_FOLDER}). Nothing was changed: Kafka can still use the directory. ` +
+      'To migrate the data, stop Kafka and run `gregor migrate --from FILE` with this config file. To start empty, set log.dirs to new directories'
   )
 }
 
@@ -70,7 +70,7 @@ export async function openTakenOver(
   if (marker === undefined) return undefined
   const { origin } = marker
   if (origin === undefined)
-    throw new Error(`\`gregor migrate\` was interrupted while it built ${metadataDir}: run it again`)
+    throw new Error(`\`gregor migrate\` was interrupted while building ${metadataDir}: run it again`)
   checkKafkaRested(metadataDir, origin, logger)
   if (!hasRun(metadataDir)) checkAllThere({ logDirs, metadataDir }, origin)
   const { run, position } = origin
@@ -82,18 +82,18 @@ function checkAllThere({ logDirs, metadataDir }: Folders, origin: Origin): void 
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
   if (there.length >= origin.folders) return
   throw new Error(
-    `\`gregor migrate\` has built ${origin.folders} folders, but only ${there.join(', ')} can be found. Correct log.dirs, mount all disks, or run it again`
+    `\`gregor migrate\` built ${origin.folders} directories, but only ${there.join(', ')} can be found. Correct log.dirs, mount all disks, or run it again`
   )
 }
 
 function checkKafkaRested(metadataDir: string, origin: Origin, logger: Logger): void {
   const end = kafkaLogEnd(origin.kafkaMetadataDir)
   if (end === undefined || end === origin.kafkaLogEnd) return
-  const problem = `Apache Kafka has run on ${origin.kafkaMetadataDir} since \`gregor migrate\`, and Gregor has nothing of what it took meanwhile`
+  const problem = `Apache Kafka has run on ${origin.kafkaMetadataDir} since \`gregor migrate\`, and Gregor has none of the records written since then`
   if (!hasRun(metadataDir)) throw new Error(`${problem}. Stop Kafka, and run \`gregor migrate\` again on all hosts`)
   logger.warn(
     {},
-    `${problem}. To go on from Kafka's data, delete Gregor's folders on all hosts and run \`gregor migrate\` again`
+    `${problem}. To continue from Kafka's data, delete Gregor's directories on all hosts and run \`gregor migrate\` again`
   )
 }
 

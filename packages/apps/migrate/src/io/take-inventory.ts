@@ -57,7 +57,7 @@ export async function takeInventory(
   }
   if (stranded.length > 0) {
     findings.note(
-      `The state of ${someOf([...new Set(stranded)])} is in partitions in which Kafka does not look for it, probably because an internal topic got more partitions. It is not checked`
+      `The state of ${someOf([...new Set(stranded)])} is stored in partitions where Kafka does not look for it, probably because partitions were added to an internal topic. This state is not checked`
     )
   }
   reportSkipped(skipped, findings)
@@ -128,7 +128,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
     const owners = someOf([...new Set(some.map(({ key }) => ownerOf(key)))])
     const { log, offset, key, problem } = some[0]!
     const first = `The first is at offset ${offset} of ${log.name}`
-    if (reason === 'streams') findings.note(`Of the streams groups ${owners}, only the offsets are taken over`)
+    if (reason === 'streams') findings.note(`Only the offsets of the streams groups ${owners} are migrated`)
     // Kafka skips the types of later versions too, for example after a downgrade.
     if (reason === 'unknown')
       findings.note(

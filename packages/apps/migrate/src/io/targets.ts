@@ -27,7 +27,7 @@ export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
   const markers = targets.map(readMarker)
   for (const target of targets.filter((folder, index) => markers[index] === undefined && existsSync(folder))) {
     if ((await readdir(target)).every(isNoContent)) continue
-    refuse(`${target} is the place for Gregor's data, but has other files. Move them away, and try again`)
+    refuse(`${target} is needed for Gregor's data, but contains other files. Move them elsewhere and try again`)
   }
   const origin = markers[0]?.origin
   const hasKafkaRun =
@@ -35,8 +35,8 @@ export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
   if (targets.some(hasRun)) {
     if (origin !== undefined && !hasKafkaRun) return 'in use'
     refuse(
-      `Gregor has run on ${targets.filter(hasRun).join(', ')}${hasKafkaRun ? ', and Kafka has run since the last migration' : ''}. Records that only Gregor took would be lost. ` +
-        "To begin again from Kafka's data, delete Gregor's folders on all hosts first"
+      `Gregor has run on ${targets.filter(hasRun).join(', ')}${hasKafkaRun ? ', and Kafka has run since the last migration' : ''}. Records written only to Gregor would be lost. ` +
+        "To start over from Kafka's data, delete Gregor's directories on all hosts first"
     )
   }
   if (hasKafkaRun) return 'outdated'
@@ -62,7 +62,7 @@ export async function canLinkFrom(
   const near = nearestFolder(kafkaFolder)
   await access(near, constants.W_OK).catch(() =>
     findings.obstacle(
-      `This user cannot write to ${near}. Create ${gregorFolderOf(kafkaFolder)} as an empty folder of the user who runs Kafka, and try again as that user`
+      `This user cannot write to ${near}. Create ${gregorFolderOf(kafkaFolder)} as an empty directory owned by the user that runs Kafka, and try again as that user`
     )
   )
   if (isDryRun) return (await stat(kafkaFolder)).dev === (await stat(near)).dev
@@ -93,13 +93,13 @@ export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], find
     const takesRecords = node.roles.broker && folders.some((folder) => node.logDirs.includes(folder))
     if (free < needed) {
       findings.obstacle(
-        `There is no room for ${names}: ${sizeText(needed)} of free space are needed, but the disk has ${sizeText(free)}. ` +
+        `There is not enough space for ${names}: ${sizeText(needed)} is needed, but the disk has ${sizeText(free)} free. ` +
           `Free some space, or make ${folderBeside(folders[0]!)} a symbolic link to an empty directory on another disk`
       )
     } else if (takesRecords && free - needed < reserved) {
       findings.note(
         `The disk of ${names} will have ${sizeText(free - needed)} free. With less than log.dir.reserved.bytes (${sizeText(reserved)}), ` +
-          'Gregor refuses new records. Make room before it starts'
+          'Gregor rejects new records. Free some space before starting it'
       )
     }
   }
@@ -119,13 +119,13 @@ export async function noteSurprises(plans: readonly DirPlan[], findings: Finding
     }
     if (!canLink && logs.length > 0) {
       findings.note(
-        `Hard links do not reach from ${path} to ${gregorFolderOf(path)}, which is on another file system or mount. All records are copied, which takes time`
+        `Cannot create hard links from ${path} to ${gregorFolderOf(path)}, which is on another file system or mount. All records are copied instead, which takes longer`
       )
     }
     const owner = (await stat(path)).uid
     if (owner === (process.getuid?.() ?? owner)) continue
     findings.note(
-      `${path} belongs to the user with id ${owner}. Before Gregor runs as that user: chown -R ${owner} ${gregorFolderOf(path)}`
+      `${path} is owned by user id ${owner}. Before starting Gregor as that user, run: chown -R ${owner} ${gregorFolderOf(path)}`
     )
   }
 }

@@ -47,7 +47,7 @@ export function removeCredential({ credentials }: KafkaImage, reader: Reader): v
 function mechanismOf(reader: Reader): ScramMechanism {
   const code = reader.int8()
   const mechanism = scramMechanismOf(code)
-  if (mechanism === undefined) throw new Error(`SCRAM mechanism ${code} is not known`)
+  if (mechanism === undefined) throw new Error(`unknown SCRAM mechanism ${code}`)
   return mechanism
 }
 

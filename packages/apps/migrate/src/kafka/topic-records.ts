@@ -18,7 +18,7 @@ export function removeTopic({ topics, configs }: KafkaImage, reader: Reader): vo
 
 export function addPartition({ topics }: KafkaImage, reader: Reader, version: number): void {
   const [index, topic] = [reader.int32(), topics.get(reader.uuid())]
-  if (topic === undefined) throw new Error('a partition has no topic')
+  if (topic === undefined) throw new Error('a partition record refers to an unknown topic')
   const lists = { replicas: idsOf(reader), isr: idsOf(reader), removing: idsOf(reader), adding: idsOf(reader) }
   const leader = reader.int32()
   const epochs = { leaderEpoch: reader.int32(), partitionEpoch: reader.int32() }
@@ -32,7 +32,7 @@ export function addPartition({ topics }: KafkaImage, reader: Reader, version: nu
 export function changePartition({ topics }: KafkaImage, reader: Reader): void {
   const index = reader.int32()
   const partition = topics.get(reader.uuid())?.partitions[index]
-  if (partition === undefined) throw new Error('a partition changes that does not exist')
+  if (partition === undefined) throw new Error('a partition change record refers to an unknown partition')
   partition.partitionEpoch++
   readTags(reader, {
     0: () => (partition.isr = idsOf(reader)),

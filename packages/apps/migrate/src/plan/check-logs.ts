@@ -17,29 +17,32 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
   }
   obstacle(
     trustedReplicas(image, nodeId).filter((name) => !byName.has(name)),
-    (names) => `This broker counts as having all records of ${names}, but no folder in log.dirs has them`
+    (names) =>
+      `According to the metadata, this broker has all records of ${names}, but no directory in log.dirs contains them`
   )
   obstacle(
     namesOf(({ name }) => byName.get(name)!.length > 1),
-    (names) => `Two log dirs have a folder of ${names}`
+    (names) => `More than one log directory contains ${names}`
   )
   obstacle(
     namesOf((log) => isAheadOf(image, log)),
-    (names) => `The log of ${names} is newer than Kafka's metadata log, which has lost its end`
+    (names) => `The log of ${names} is newer than Kafka's metadata log, which has been truncated`
   )
   obstacle(
     namesOf(({ endOffset, recoveryPoint }) => endOffset !== undefined && endOffset < recoveryPoint),
     (names) => `The log of ${names} is shorter than it was when Kafka stopped`
   )
-  obstacle(namesOf(isHalfSwapped), (names) => `Kafka was interrupted while it replaced compacted segments of ${names}`)
+  obstacle(namesOf(isHalfSwapped), (names) => `Kafka was interrupted while replacing compacted segments of ${names}`)
 
   const lagging = image.brokers.get(nodeId)?.lagging ?? []
   if (lagging.length > 0)
-    findings.note(`The replicas of ${someOf(lagging)} were out of sync here. They catch up from their leaders`)
+    findings.note(
+      `This broker's replicas of ${someOf(lagging)} were out of sync. They will catch up from their leaders`
+    )
   const leftovers = dirs.flatMap((dir) => dir.leftovers)
   if (leftovers.length > 0)
     findings.note(
-      `Folders of deleted topics, stray copies and unfinished moves between log dirs are left behind: ${someOf(leftovers)}`
+      `Directories of deleted topics, stray replicas and unfinished moves between log directories are not migrated: ${someOf(leftovers)}`
     )
 }
 
@@ -48,7 +51,7 @@ export function checkFormats(dirs: readonly FoundDir[], findings: Findings): voi
   for (const [magic, logs] of groupBy(old, (log) => log.magic)) {
     findings.obstacle(
       `The log of ${someOf(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
-        'Delete the old records in Kafka, or copy the topic, which writes them in the present format'
+        'Delete the old records in Kafka, or copy the topic, which rewrites them in the current format'
     )
   }
 }

@@ -82,8 +82,8 @@ export function importConfigs(image: KafkaImage, node: ImportingNode, findings: 
 }
 
 const tiered =
-  'is true: part of the records are in remote storage, in a form that only the plug-in of Kafka knows. ' +
-  'Copy the records to a topic without tiered storage and delete this one, or move with MirrorMaker 2'
+  "is true: some records are in remote storage, in a format that only Kafka's plugin can read. " +
+  'Copy the records to a topic without tiered storage and delete this topic, or migrate with MirrorMaker 2'
 
 function judge(
   { type, name: owner }: KafkaConfigs,
@@ -93,14 +93,14 @@ function judge(
   if (name === 'remote.storage.enable' && text.trim().toLowerCase() === 'true') return { type: 'obstacle', why: tiered }
   const scope = scopes[type]
   const key = scope?.keyOf(name)
-  if (scope === undefined || key === undefined) return { type: 'left', why: 'is left behind: Gregor does not know it' }
+  if (scope === undefined || key === undefined) return { type: 'left', why: 'is not migrated: it is unknown to Gregor' }
   if (key.unsupported !== undefined && !isDefaultConfig(key, text)) {
-    return { type: 'left', why: `is left behind: ${key.unsupported.replace(/\.$/, '')}` }
+    return { type: 'left', why: `is not migrated: ${key.unsupported.replace(/\.$/, '')}` }
   }
   if (type === ConfigResourceType.broker && key.dynamic !== true) {
     const advice =
-      key.ignored === true ? 'it has no effect in Gregor' : 'Gregor reads it only from the file. Set it there'
-    return { type: 'left', why: `is left behind: ${advice}` }
+      key.ignored === true ? 'it has no effect in Gregor' : 'Gregor reads it only from the config file. Set it there'
+    return { type: 'left', why: `is not migrated: ${advice}` }
   }
   const checked = scope.check(
     new Map([[name, name === 'cordoned.log.dirs' ? movedDirs(text, owner, node) : text]]),
@@ -128,7 +128,7 @@ function keepPlacement({ brokers, configs }: KafkaImage, node: ImportingNode, fi
   const defaults = configs.get(configKey(ConfigResourceType.broker, ''))?.values
   if (brokers.size < 2 || node.explicit.has(BALANCE_KEY) || defaults?.has(BALANCE_KEY) === true) return []
   findings.note(
-    `Replicas stay where they are, because the balancer starts switched off. To switch it on: gregor configs set broker default ${BALANCE_KEY}=true`
+    `Replicas stay where they are, because the balancer is initially disabled. To enable it, run: gregor configs set broker default ${BALANCE_KEY}=true`
   )
   return [
     { type: 'config', resourceType: ConfigResourceType.broker, resourceName: '', key: BALANCE_KEY, value: 'false' }

@@ -16,7 +16,7 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
     const known = features.find((feature) => feature.name === name)
     if (name === 'streams.version' && level > 0) {
       findings.note(
-        'Gregor has no streams groups. Applications with group.protocol=streams must change to classic, and keep their offsets'
+        'Gregor does not support streams groups. Applications with group.protocol=streams must switch to classic; their offsets are kept'
       )
     } else if (level > (name === 'metadata.version' ? METADATA_VERSION_MAX : (known?.maxLevel ?? 0))) {
       findings.obstacle(

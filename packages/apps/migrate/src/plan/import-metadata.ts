@@ -76,7 +76,7 @@ function importAccess(
   const invalid = ranges.filter((range) => hostProblem(range) !== undefined)
   if (invalid.length > 0) {
     findings.obstacle(
-      `ACLs name the address ranges ${someOf(invalid)}, which are not valid and which Gregor would not match. Correct them in Kafka`
+      `ACLs contain the invalid address ranges ${someOf(invalid)}, which Gregor would never match. Correct them in Kafka`
     )
   }
   return [
@@ -95,7 +95,7 @@ function noteWhatIsDown({ brokers, topics }: KafkaImage, findings: Findings): vo
   for (const { id, fenced, isShuttingDown } of brokers.values()) {
     if (!fenced || isShuttingDown) continue
     findings.note(
-      `Broker ${id} was down before Kafka stopped. Partitions that it led last stay offline until it is taken over too`
+      `Broker ${id} was down before Kafka stopped. Partitions for which it was the last leader stay offline until it is migrated too`
     )
   }
   const offline = [...topics.values()].flatMap(({ name, partitions }) =>
@@ -105,7 +105,7 @@ function noteWhatIsDown({ brokers, topics }: KafkaImage, findings: Findings): vo
   )
   if (offline.length > 0) {
     findings.note(
-      `No replica of ${someOf(offline)} is known to be complete. As in Kafka, only an unclean election gives them a leader`
+      `No replica of ${someOf(offline)} is known to be complete. As in Kafka, these partitions need an unclean election to get a leader`
     )
   }
 }

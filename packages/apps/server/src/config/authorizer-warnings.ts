@@ -11,5 +11,5 @@ export function authorizerWarnings({ values, explicit }: BrokerConfig, peers: Se
     const idle = [...names, 'allow.everyone.if.no.acl.found'].filter((other) => explicit.has(other))
     return idle.map((other) => `${other} has no effect without ${key}=${standardAuthorizer}`)
   }
-  return formerAuthorizers.includes(name) ? [`${key}: ${name} is an old name of ${standardAuthorizer}`] : []
+  return formerAuthorizers.includes(name) ? [`${key}: ${name} is a former name of ${standardAuthorizer}`] : []
 }

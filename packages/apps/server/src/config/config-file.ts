@@ -103,7 +103,7 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
           line: lineOf(key),
           key,
           value: shown(key, value),
-          message: `allowed is ${allowed}`
+          message: `expected ${allowed}`
         }))
     ],
     warnings,
@@ -134,7 +134,7 @@ function effectWarnings(entries: ReadonlyMap<string, string>, placeOf: (key: str
   }
   if (idle.length > 0) {
     warnings.push(
-      `accepted for compatibility, without effect: ${idle.join(', ')} (reasons: docs/reference/config-broker.md)`
+      `accepted for compatibility, but without effect: ${idle.join(', ')} (see docs/reference/config-broker.md)`
     )
   }
   return warnings

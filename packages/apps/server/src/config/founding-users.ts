@@ -21,7 +21,8 @@ export function parseFoundingUsers(text: string): Result<readonly FoundingUser[]
   if (entries === undefined) return err(`must have the form ${form}`)
   for (const [, name = '', fields = ''] of entries) {
     const mechanism = name.toUpperCase()
-    if (!isScramMechanism(mechanism)) return err(`names ${mechanism}: use SCRAM-SHA-512 or SCRAM-SHA-256`)
+    if (!isScramMechanism(mechanism))
+      return err(`has the unknown mechanism ${mechanism}: use SCRAM-SHA-512 or SCRAM-SHA-256`)
     const pairs = matches(fieldPattern, fields)
     if (pairs === undefined) return err(`must have the form ${form}`)
     const user = readUser(mechanism, new Map(pairs.map(([, key = '', quoted, plain = '']) => [key, quoted ?? plain])))

@@ -20,7 +20,7 @@ export function readHttpListeners(
 ): readonly ClientListenerAddress[] {
   const { values } = config
   for (const key of portKeys) {
-    if (values[key] === 0) refuse(key, 'must be a port, or -1 for none')
+    if (values[key] === 0) refuse(key, 'must be a port number, or -1 to disable it')
     else if (values[key] > 0 && !values['http.enable']) refuse(key, 'needs http.enable=true')
   }
   const names = values['http.listener.names']
@@ -31,7 +31,7 @@ export function readHttpListeners(
   return names.flatMap((name) => {
     const found = listeners.filter((listener) => listener.name === name.toUpperCase())
     const known = listeners.map((listener) => listener.name).join(', ')
-    if (found.length === 0) refuse('http.listener.names', `names ${name}, but the listeners for clients are ${known}`)
+    if (found.length === 0) refuse('http.listener.names', `refers to ${name}, but the client listeners are ${known}`)
     return found
   })
 }

@@ -47,7 +47,7 @@ export function securityWarnings(options: {
     if (securityProtocol !== 'SASL_SSL' || config.explicit.has(own) || config.values['ssl.client.auth'] === 'none')
       continue
     warnings.push(
-      `ssl.client.auth has no effect on ${name}, whose clients identify themselves by SASL: set ${own} to ask for certificates, too`
+      `ssl.client.auth has no effect on ${name}, whose clients authenticate with SASL: set ${own} to request client certificates too`
     )
   }
   return warnings

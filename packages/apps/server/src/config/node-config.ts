@@ -69,7 +69,7 @@ const FIRST_ADMIN_PORT = 9644
 const noSources: VariableSources = {
   environment: {},
   readFile: (path) => {
-    throw new Error(`${path} is not read here`)
+    throw new Error(`${path} cannot be read in this context`)
   }
 }
 
@@ -95,10 +95,10 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const { values } = config
 
   const nodeId = values['node.id'] === -1 ? values['broker.id'] : values['node.id']
-  if (nodeId < 0) refuse('node.id', 'is required: a different whole number for each node, as in node.id=1')
+  if (nodeId < 0) refuse('node.id', 'is required: a unique integer for each node, as in node.id=1')
   const roles = readRoles(values['process.roles'])
   if (!roles.broker && !roles.controller) {
-    refuse('process.roles', 'is required: broker,controller for both roles, or one of them')
+    refuse('process.roles', 'is required: broker, controller, or broker,controller for both roles')
   }
 
   const listeners = readListeners(values.listeners, (message) => refuse('listeners', message))
@@ -137,7 +137,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   if (peerName === undefined) {
     refuse(
       'controller.listener.names',
-      'is required: the name of the entry of listeners that serves the other nodes, as in CONTROLLER'
+      'is required: the name of the listener that serves the other nodes, as in CONTROLLER'
     )
   } else if (rpc === undefined && listeners.length === values.listeners.length) {
     refuse(
@@ -149,10 +149,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     refuse('listeners', 'also needs an entry for Kafka clients, as in PLAINTEXT://:9092')
   }
   if (roles.controller && !roles.broker && clientListeners.length > 0) {
-    refuse(
-      'listeners',
-      `has ${clientListeners[0]!.name}, but a node with only the role controller serves no Kafka clients`
-    )
+    refuse('listeners', `has ${clientListeners[0]!.name}, but a controller-only node does not serve Kafka clients`)
   }
 
   const { voters, bootstrapServers } = readQuorum({ values, nodeId, rpc: roles.controller ? rpc : undefined, refuse })
@@ -160,11 +157,11 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   if (isVoter && !roles.controller && roles.broker) {
     refuse(
       'process.roles',
-      `node ${nodeId} is in controller.quorum.voters and therefore also needs the role controller`
+      `node ${nodeId} is in controller.quorum.voters and therefore also needs the controller role`
     )
   }
   if (!isVoter && roles.controller && voters.length > 0) {
-    warnings.push(`node ${nodeId} is not in controller.quorum.voters: it joins their quorum as an observer`)
+    warnings.push(`node ${nodeId} is not in controller.quorum.voters, so it joins the quorum as an observer`)
   }
   const advertised = rpc ? readAdvertised({ values, clientListeners, controllerNames, refuse }) : []
   const misled = loopbackWarning({ advertised, voters, bootstrapServers })
@@ -179,7 +176,9 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   // Without TLS, logins and ACLs, their keys have no effect. The first release ignored them.
   if (problems.some(({ key }) => isSecured || !isSecurityKey(key))) throw new ConfigFileError(problems)
   warnings.push(
-    ...problems.map((each) => `${describeProblem(each)}. It is ignored, because this node has no TLS, logins or ACLs`)
+    ...problems.map(
+      (each) => `${describeProblem(each)}. It is ignored, because this node does not use TLS, SASL or ACLs`
+    )
   )
   const explicit = new Map([...config.explicit].filter(([key]) => !bad.has(key)))
   warnings.push(...peerWarnings({ config, listener: peerListener, address: rpc!, securesClients }))
@@ -220,7 +219,7 @@ function readLogDirs({ values, explicit }: BrokerConfig, refuse: Refuse): string
   const texts = explicit.get(key)?.split(',') ?? values[key] ?? []
   const folders = texts.map((text) => resolve(text.trim()))
   if (texts.some((text) => text.trim() === ''))
-    refuse(key, 'has an empty entry: name a folder before and after each comma')
+    refuse(key, 'has an empty entry: put a directory before and after each comma')
   const twice = folders.find((folder, index) => folders.indexOf(folder) !== index)
   if (twice !== undefined) refuse(key, `has ${twice} twice`)
   return folders
@@ -247,7 +246,7 @@ function sameHost({ host }: HostPort, other: HostPort): boolean {
 function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly string[]): string[] {
   return strayListenerKeys(explicit, names).map((key) => {
     const known = names.map((name) => `listener.name.${name.toLowerCase()}.…`).join(', ')
-    return `${key} has no effect: keys of the listeners of this node are ${known}`
+    return `${key} has no effect: the listener prefixes on this node are ${known}`
   })
 }
 
@@ -344,7 +343,7 @@ function readAdvertised(options: {
     if (listener === undefined) refuse('advertised.listeners', `"${text}" is not of the form NAME://host:port`)
     else if (controllerNames.includes(listener.name)) continue
     else if (clientListeners.every(({ name }) => name !== listener.name)) {
-      refuse('advertised.listeners', `names ${listener.name}, which is not in listeners`)
+      refuse('advertised.listeners', `refers to ${listener.name}, which is not in listeners`)
     } else if (isAnyHost(listener.host)) {
       refuse('advertised.listeners', `"${text}" is not an address that a client could connect to`)
     } else given.set(listener.name, listener)
@@ -368,8 +367,8 @@ function loopbackWarning(options: {
   if (advertised.length === 0 || others.length === 0 || !advertised.every(({ host }) => isLoopback(host)))
     return undefined
   return (
-    `clients on other hosts are sent to ${advertised[0]!.host}, which is their own host: ` +
-    'set advertised.listeners to an address at which they reach this broker'
+    `clients on other hosts are told to connect to ${advertised[0]!.host}, which resolves to their own host: ` +
+    'set advertised.listeners to an address at which they can reach this broker'
   )
 }
 

@@ -30,7 +30,7 @@ export function defaultPeerListener(options: {
   return {
     listener: { name, host: served.host, port },
     beside: served.name,
-    warning: `Gregor brokers serve each other on a separate port, for which listeners has no entry: this broker uses ${port}. To choose another port, add ${name}://HOST:PORT to listeners`
+    warning: `Gregor brokers communicate over a separate port. listeners has no entry for it, so this broker uses ${port}. To choose another port, add ${name}://HOST:PORT to listeners`
   }
 }
 

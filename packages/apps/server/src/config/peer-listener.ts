@@ -40,12 +40,12 @@ export function peerWarnings(options: {
   if (securityProtocol === 'SSL') {
     if (config.values[migration]) {
       return [
-        `other nodes may still speak in the clear: whoever reaches ${addressText(address)} can read and change everything. Remove ${migration} as soon as all nodes have ${name}:SSL`
+        `other nodes may still connect in plaintext: anyone who can reach ${addressText(address)} can read and change everything. Remove ${migration} as soon as all nodes have ${name}:SSL`
       ]
     }
     return namedNodes(config.values) === undefined
       ? [
-          `every certificate that the trust store of ${name} vouches for is taken for that of a node: unless only nodes have one, set super.users to the names in their certificates`
+          `every certificate that the trust store of ${name} trusts is accepted as a node certificate: unless only nodes have such certificates, set super.users to the principals of the nodes`
         ]
       : []
   }
@@ -53,6 +53,6 @@ export function peerWarnings(options: {
   if (!securesClients && config.values['authorizer.class.name'] === '') return idle
   return [
     ...idle,
-    `nodes speak with each other in the clear: whoever reaches ${addressText(address)} can read and change everything. Set ${name}:SSL in listener.security.protocol.map, or keep the ports of ${name} in a private network`
+    `nodes communicate in plaintext: anyone who can reach ${addressText(address)} can read and change everything. Set ${name}:SSL in listener.security.protocol.map, or keep the ports of ${name} in a private network`
   ]
 }

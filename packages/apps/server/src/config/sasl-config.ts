@@ -46,9 +46,9 @@ function readJaasFile(
   try {
     const parsed = parseJaasFile(readFile(file))
     if (parsed.ok) return parsed.value
-    refuse('KAFKA_OPTS', `names ${file}, in which ${parsed.error}`)
+    refuse('KAFKA_OPTS', `refers to ${file}, in which ${parsed.error}`)
   } catch (error) {
-    refuse('KAFKA_OPTS', `names ${file}, which cannot be read: ${(error as Error).message}`)
+    refuse('KAFKA_OPTS', `refers to ${file}, which cannot be read: ${(error as Error).message}`)
   }
   return undefined
 }

@@ -26,11 +26,11 @@ export function readSecurityProtocols(options: {
     const protocol = securityProtocols.find((known) => known === text)
     if (text === undefined) refuse(mapKey, `needs an entry for the listener ${name}, as in ${name}:PLAINTEXT`)
     else if (protocol === undefined)
-      refuse(mapKey, `has ${name}:${text}; protocols are ${securityProtocols.join(', ')}`)
+      refuse(mapKey, `has ${name}:${text}; valid protocols are ${securityProtocols.join(', ')}`)
     else if (name === peers && protocol.startsWith('SASL_')) {
       refuse(
         mapKey,
-        `has ${name}:${protocol}, but nodes identify themselves by certificates: use ${name}:SSL, or ${name}:PLAINTEXT with its port in a private network`
+        `has ${name}:${protocol}, but nodes authenticate with certificates: use ${name}:SSL, or ${name}:PLAINTEXT with its port in a private network`
       )
     } else found.set(name, protocol)
   }

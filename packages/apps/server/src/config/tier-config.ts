@@ -22,7 +22,7 @@ export function checkTierConfig(config: BrokerConfig, findings: Findings): Broke
   }
   if (own === undefined) {
     findings.warn(
-      `${ENABLE} is ignored without ${BUCKET} and ${ENDPOINT}: Gregor speaks S3 itself, and loads no plug-in`
+      `${ENABLE} is ignored without ${BUCKET} and ${ENDPOINT}: Gregor has a built-in S3 client and does not load plugins`
     )
     return { values: { ...values, [ENABLE]: false }, explicit: new Map([...explicit, [ENABLE, 'false']]) }
   }
@@ -33,13 +33,13 @@ export function checkTierConfig(config: BrokerConfig, findings: Findings): Broke
 
 function checkPlace({ values }: BrokerConfig, { refuse }: Findings): void {
   const endpoint = values[ENDPOINT]
-  if (values[BUCKET] === undefined) refuse(BUCKET, `is required with ${ENABLE}=true: the name of a bucket that exists`)
+  if (values[BUCKET] === undefined) refuse(BUCKET, `is required with ${ENABLE}=true: the name of an existing bucket`)
   if (endpoint === undefined || !URL.canParse(endpoint)) {
-    refuse(ENDPOINT, 'is required: the URL of the store, as in https://s3.eu-west-1.amazonaws.com')
+    refuse(ENDPOINT, 'is required: the URL of the object store, as in https://s3.eu-west-1.amazonaws.com')
   }
   // URLs cannot name such keys.
   if (/(?:^|\/)\.\.?(?:\/|$)/.test(values['gregor.tier.prefix'])) {
-    refuse('gregor.tier.prefix', 'must not have . or .. between its slashes')
+    refuse('gregor.tier.prefix', 'must not contain . or .. as a path segment')
   }
 }
 
@@ -47,5 +47,5 @@ function checkCredentials({ values }: BrokerConfig, { refuse }: Findings): void 
   const [hasId, hasSecret] = [values[KEY_ID] !== undefined, values[SECRET] !== undefined]
   if (hasId !== hasSecret) refuse(hasId ? SECRET : KEY_ID, `is required with ${hasId ? KEY_ID : SECRET}`)
   else if (hasId && values[SOURCE] !== 'keys')
-    refuse(KEY_ID, `has no effect with ${SOURCE}=${values[SOURCE]}: remove one`)
+    refuse(KEY_ID, `has no effect with ${SOURCE}=${values[SOURCE]}: remove one of the two`)
 }

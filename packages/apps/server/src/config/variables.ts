@@ -39,7 +39,7 @@ export function resolveVariables(
         try {
           return provider(path ?? '', key)
         } catch (error) {
-          problems.push({ property, message: `${text} has no value: ${(error as Error).message}` })
+          problems.push({ property, message: `${text} cannot be resolved: ${(error as Error).message}` })
           return text
         }
       })
@@ -62,7 +62,7 @@ function providersOf(
     const make = makers[className?.value.trim().split('.').at(-1) ?? '']
     if (make === undefined) {
       const known = Object.keys(makers).join(', ')
-      const message = `provider ${name} needs ${prefix}.${name}.class; there are ${known} of org.apache.kafka.common.config.provider`
+      const message = `provider ${name} needs ${prefix}.${name}.class; the supported classes are ${known} in org.apache.kafka.common.config.provider`
       problems.push({ property: className ?? named, message })
       providers.set(name, () => there(undefined, message))
     } else providers.set(name, make(sources, param))

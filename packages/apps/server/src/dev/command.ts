@@ -124,7 +124,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
       ? []
       : [
           `    kill -9 $(cat ${join(shorten(layout.folder), 'broker-2', 'pid')})   # it restarts after ${RESTART_DELAY_MS / 1000} s`,
-          '    gregor doctor                                  # what is wrong in the meantime, and what to do'
+          '    gregor doctor                                  # shows what is wrong while it is down, and what to do'
         ]),
     '',
     '  Ctrl-C stops all brokers cleanly.',
@@ -158,12 +158,12 @@ async function keepRunning(options: {
   for (let restarts = 0; restarts < RESTARTS_MAX; restarts++) {
     const { code, signal } = await cluster.process(id).ended
     if (stopping.aborted) return
-    report(`ended (${signal ?? `exit code ${code}`}); restarting in ${RESTART_DELAY_MS / 1000} s`)
+    report(`exited (${signal ?? `exit code ${code}`}); restarting in ${RESTART_DELAY_MS / 1000} s`)
     await pause(RESTART_DELAY_MS, undefined, { signal: stopping }).catch(() => {})
     if (stopping.aborted) return
     await cluster.start(id)
   }
-  report(`ended ${RESTARTS_MAX} times; it is not restarted again`)
+  report(`exited ${RESTARTS_MAX} times and will not be restarted again`)
 }
 
 function shorten(folder: string): string {

@@ -25,11 +25,14 @@ export function embeddedConfig(settings: BrokerSettings): NodeConfig {
     if (value !== undefined) given.set(key, formatConfigValue(value, brokerKey(key)!.type))
   }
   if (!given.has('log.dirs') && !given.has('log.dir')) {
-    refuse([{ key: 'log.dirs', message: "is required: the folders for the data, as in ['./data']" }])
+    refuse([{ key: 'log.dirs', message: "is required: the data directories, as in ['./data']" }])
   }
   if (Number(given.get('gregor.processes') ?? 1) !== 1) {
     refuse([
-      { key: 'gregor.processes', message: 'is for `gregor server`: startBroker runs one broker, in this process' }
+      {
+        key: 'gregor.processes',
+        message: 'applies only to `gregor server`: startBroker runs a single broker in this process'
+      }
     ])
   }
   const hasPeers = given.has('controller.quorum.voters') || given.has('controller.quorum.bootstrap.servers')
@@ -49,7 +52,7 @@ function refuse(problems: readonly Problem[]): void {
 
 function unknownKey(key: string): Problem {
   const nearest = nearestName(key, allBrokerKeys.keys())
-  return { key, message: `is not a key of brokers${nearest === undefined ? '' : `; did you mean ${nearest}?`}` }
+  return { key, message: `is not a broker config${nearest === undefined ? '' : `; did you mean ${nearest}?`}` }
 }
 
 /** What a cluster of one broker needs, with what is given of it. The broker is its own quorum. */

@@ -53,8 +53,8 @@ export async function startBroker(settings: BrokerSettings, options: StartBroker
   }
   void failure.then(async (error) => {
     if (stopped !== undefined) return
-    logger.error({ err: error }, `the broker stops: ${error.message}`)
-    await stop().catch((cause: unknown) => logger.error({ err: cause }, 'the broker has not stopped cleanly'))
+    logger.error({ err: error }, `the broker is stopping: ${error.message}`)
+    await stop().catch((cause: unknown) => logger.error({ err: cause }, 'the broker did not stop cleanly'))
     onFailure(error)
   })
   return {

@@ -18,7 +18,7 @@ export async function hostAnswer(brokers: readonly Asked[], url: string): Promis
     if (named !== undefined) return named.ask(url)
     return {
       status: 404,
-      text: `Broker ${node} is not on this host. There are ${brokers.map(({ id }) => id).join(', ')}.\n`
+      text: `Broker ${node} is not on this host. This host runs ${brokers.map(({ id }) => id).join(', ')}.\n`
     }
   }
   // They serve while this process restarts one.

@@ -54,7 +54,7 @@ export function readHostConfig(
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
-    `gregor.processes is ${length}, more than the cores that it may use (${cores}): that takes memory and adds no speed. Run at most one for each core`
+    `gregor.processes is ${length}, more than the available cores (${cores}), which uses more memory without adding throughput. Run at most one process per core`
   ]
 }
 
@@ -84,7 +84,7 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
   const { clientListeners, rpc, advertised, admin, roles, values, voters, nodeId } = first
   const count = values['gregor.processes']
   if (!roles.broker) {
-    return [['gregor.processes', 'is for brokers: a node with only the role controller is one process. Remove the key']]
+    return [['gregor.processes', 'applies only to brokers: a controller-only node runs as one process. Remove the key']]
   }
   const found: [string, string][] = []
   const refuse = (key: string, message: string): void => void found.push([key, message])
@@ -95,15 +95,15 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
     const step = 10 ** String(Math.max(...voters.map(({ id }) => id))).length
     refuse(
       'gregor.processes',
-      `gives the processes of this host the ids ${idsText(ids)}, but node ${taken.id} is another one in controller.quorum.voters. ` +
-        `Set gregor.processes.id.step=${step} on all hosts: the ids here are then ${idsText(ids.map((_, index) => nodeId + index * step))}`
+      `gives the processes of this host the ids ${idsText(ids)}, but id ${taken.id} belongs to another node in controller.quorum.voters. ` +
+        `Set gregor.processes.id.step=${step} on all hosts: this host then uses the ids ${idsText(ids.map((_, index) => nodeId + index * step))}`
     )
   }
   const unnamed = [...clientListeners, rpc].find(({ port }) => port === 0)
   if (unnamed !== undefined) {
     refuse(
       'listeners',
-      `has port 0, which means any: with gregor.processes=${count} it must name the first of several ports`
+      `has port 0 (any free port), but with gregor.processes=${count} it must specify the first port of a range`
     )
   } else {
     const above = portsAbove(first, count - 1)
@@ -111,18 +111,21 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
     if (highest + above > PORT_MAX) {
       refuse(
         'listeners',
-        `has port ${highest}, from which ${count} processes need ports up to ${highest + above}: use one up to ${PORT_MAX - above}`
+        `has port ${highest}, so ${count} processes need ports up to ${highest + above}: use a port no higher than ${PORT_MAX - above}`
       )
     }
   }
   for (const [port, key] of clientPortsOf(values)) {
     const isTaken = ids.some((_, index) => portsOf(first).includes(port - portsAbove(first, index)))
-    if (isTaken) refuse(key, `is a port of one of the ${count} processes: choose another one`)
+    if (isTaken) refuse(key, `is already used by one of the ${count} processes: choose another port`)
   }
   if (admin?.port === 0) refuse('admin.port', `must be a port, or -1, with gregor.processes=${count}`)
   const memoryMin = brokerKeys['gregor.memory.max.bytes'].min! * count
   if (first.broker.explicit.has('gregor.memory.max.bytes') && values['gregor.memory.max.bytes'] < memoryMin) {
-    refuse('gregor.memory.max.bytes', `is for all ${count} processes of this host, which need ${memoryMin} or more`)
+    refuse(
+      'gregor.memory.max.bytes',
+      `is shared by all ${count} processes of this host, which need at least ${memoryMin}`
+    )
   }
   return found
 }
@@ -138,13 +141,13 @@ export function changeProblem(now: Omit<HostConfig, 'warnings'>, next: HostConfi
   if (before !== after) return 'schema.registry.port or rest.port changes'
   const pairs = next.processes.map(({ config }, index) => ({ config, before: now.processes[index]?.config }))
   if (pairs.some(({ config, before }) => before !== undefined && before.nodeId !== config.nodeId)) {
-    return 'the ids of processes change'
+    return 'the process ids change'
   }
   const needed = pairs.find(({ config }, index) => {
     const others = now.processes.flatMap((each, other) => (other === index ? [] : portsOf(each.config)))
     return portsOf(config).some((port) => others.includes(port))
   })
-  return needed && `broker ${needed.config.nodeId} would get a port of another one`
+  return needed && `broker ${needed.config.nodeId} would get another broker's port`
 }
 
 const portsOf = ({ clientListeners, rpc }: NodeConfig): number[] => [...clientListeners, rpc].map(({ port }) => port)

@@ -79,7 +79,7 @@ export class HostedBroker {
   async ask(url: string): Promise<AdminAnswer> {
     const timeoutMs = url.startsWith('/balance') ? PLAN_MS : ANSWER_MS
     const answer = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
-    return answer ?? { status: 503, text: 'its process does not answer: look at its log\n' }
+    return answer ?? { status: 503, text: 'its process does not respond: check its log\n' }
   }
 
   readonly handOver: HostProcess['handOver'] = (socket, first) => this.#process?.handOver(socket, first) ?? false
@@ -98,15 +98,15 @@ export class HostedBroker {
   #ended(end: ProcessEnd, ranMs: number): void {
     const { scheduler, logger } = this.#ports
     this.#process = undefined
-    const how = end.signal === null ? `with code ${end.code}` : `by ${end.signal}`
+    const how = end.signal === null ? `with code ${end.code}` : `on signal ${end.signal}`
     const pauseMs = this.#hasServed ? this.#pauses.next(ranMs) : undefined
     if (pauseMs === undefined) {
-      const when = this.#hasServed ? 'again and again' : 'before it served clients'
-      logger.error({ broker: this.id }, `broker ${this.id} ended ${how}, ${when}: its log says why`)
+      const when = this.#hasServed ? 'repeatedly' : 'before it served clients'
+      logger.error({ broker: this.id }, `broker ${this.id} exited ${how}, ${when}: see its log for the cause`)
       this.#onHopeless(this)
       return
     }
-    logger.warn({ broker: this.id }, `broker ${this.id} ended ${how}: it starts again in ${pauseMs / 1000} s`)
+    logger.warn({ broker: this.id }, `broker ${this.id} exited ${how}: restarting in ${pauseMs / 1000} s`)
     this.#timer = scheduler.after(pauseMs, () => void this.start())
   }
 }

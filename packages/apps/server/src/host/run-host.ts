@@ -53,7 +53,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
         logger.warn({}, `SIGHUP: the brokers ${busy}. Send it again afterwards`)
         return
       }
-      busy = 'restart already'
+      busy = 'are already restarting'
       void change({ file, host, supervisor, logger }).finally(() => (busy = undefined))
     }
   })
@@ -72,7 +72,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   void supervisor.start(host).then((serve) => {
     if (!serve) return
     busy = undefined
-    logger.info({}, `all ${host.processes.length} brokers of this host serve clients`)
+    logger.info({}, `all ${host.processes.length} brokers of this host are ready`)
     notifySystemdReady(logger)
   })
   if (!stop.signal.aborted) await once(stop.signal, 'abort')
@@ -93,7 +93,7 @@ function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: L
     answer: (url) => hostAnswer(supervisor.brokers, url),
     handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
     serve: async () =>
-      refusal(503, 'No broker of this host serves yet: /readyz says why. Try again, or ask another host.'),
+      refusal(503, 'No broker on this host is ready yet; /readyz shows why. Try again, or use another host.'),
     clientPorts: [],
     connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: processes.flatMap(({ config }) => config.advertised.map(endpointText)),
@@ -110,15 +110,15 @@ async function change(options: {
   readonly logger: Logger
 }): Promise<void> {
   const { file, host, supervisor, logger } = options
-  const refuse = (problem: string): void => logger.error({}, `SIGHUP: all brokers go on as they are. ${problem}`)
+  const refuse = (problem: string): void => logger.error({}, `SIGHUP: no broker is restarted. ${problem}`)
   const next = readConfigOr(file, refuse)
   if (next === undefined) return
   const problem = changeProblem({ file: host.file, processes: supervisor.brokers.map(({ config }) => config) }, next)
   if (problem !== undefined) {
-    refuse(`With the changed file ${problem}: stop and start the whole host for that`)
+    refuse(`With the changed file, ${problem}: stop and start the whole host to apply this change`)
     return
   }
   warn(next, logger)
-  logger.info({}, 'SIGHUP: the brokers restart one after the other')
+  logger.info({}, 'SIGHUP: restarting the brokers one at a time')
   if (await supervisor.change(next)) logger.info({}, 'all brokers have restarted')
 }

@@ -53,7 +53,7 @@ export class Supervisor {
     const surplus = this.#brokers.filter(({ id }) => !stay.has(id))
     this.#brokers = this.#brokers.filter(({ id }) => stay.has(id))
     for (const broker of surplus) {
-      this.#ports.logger.info({ broker: broker.id }, `broker ${broker.id} stops for good`)
+      this.#ports.logger.info({ broker: broker.id }, `broker ${broker.id} is stopping permanently`)
       await broker.close()
     }
     // The first may lead the quorum, and each restart of that costs an election.
@@ -61,7 +61,7 @@ export class Supervisor {
       if (this.#stopping) return false
       const id = config.config.nodeId
       const known = this.#brokers.find((broker) => broker.id === id)
-      this.#ports.logger.info({ broker: id }, `broker ${id} ${known === undefined ? 'starts' : 'restarts'}`)
+      this.#ports.logger.info({ broker: id }, `broker ${id} is ${known === undefined ? 'starting' : 'restarting'}`)
       const broker = known ?? this.#host(config)
       if (known === undefined) this.#brokers = [...this.#brokers, broker]
       const before = broker.config
@@ -87,10 +87,10 @@ export class Supervisor {
   /** `before`: undefined for a broker that there was not. */
   async #undo(broker: HostedBroker, before: ProcessConfig | undefined): Promise<void> {
     const { logger } = this.#ports
-    const outcome = before === undefined ? 'does not run' : 'goes on as before'
+    const outcome = before === undefined ? 'is not running' : 'continues with its previous config'
     logger.error(
       { broker: broker.id },
-      `broker ${broker.id} does not start with the changed file, and ${outcome}. Brokers that were not restarted yet stay as they are`
+      `broker ${broker.id} cannot start with the changed file, and ${outcome}. The remaining brokers are not restarted`
     )
     if (before !== undefined) {
       await broker.restart(before)
@@ -108,7 +108,7 @@ export class Supervisor {
       if (status === 200) return
       if (clock.monotonicMs() >= tellMs) {
         tellMs += TELL_MS
-        logger.info({ broker: broker.id }, `the next restart waits for broker ${broker.id}: ${text.trim()}`)
+        logger.info({ broker: broker.id }, `the next restart is waiting for broker ${broker.id}: ${text.trim()}`)
       }
       await new Promise<void>((resolve) => void scheduler.after(LOOK_MS, resolve))
     }

@@ -187,7 +187,7 @@ export class AdminHttp {
     if (this.#served >= connectionsMax - KEPT_FOR_METRICS) {
       return refusal(
         503,
-        `This broker serves ${this.#served} HTTP requests, which is its limit. Try again, or ask another broker.`
+        `This broker has reached its limit of ${this.#served} concurrent HTTP requests. Try again, or use another broker.`
       )
     }
     this.#served++

@@ -17,7 +17,7 @@ export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: 
       if (why === undefined) return
       logger.warn(
         { listener: endpoint.name, host: endpoint.host, port: endpoint.port },
-        `clients are sent to ${endpointText(endpoint)}, but this broker cannot reach that address itself (${why}). Correct advertised.listeners, unless the address works only from other hosts`
+        `clients are told to connect to ${endpointText(endpoint)}, but this broker cannot reach that address itself (${why}). Correct advertised.listeners, unless the address works only from other hosts`
       )
     })
   )
@@ -31,7 +31,7 @@ function connectFailure({ host, port }: { readonly host: string; readonly port: 
       socket.destroy()
       resolve(why)
     }
-    socket.setTimeout(CONNECT_MS, () => done(`no answer within ${CONNECT_MS / 1000} s`))
+    socket.setTimeout(CONNECT_MS, () => done(`no response within ${CONNECT_MS / 1000} s`))
     socket.once('connect', () => done())
     socket.once('error', (error: NodeJS.ErrnoException) => done(error.code ?? error.message))
   })

@@ -8,6 +8,6 @@ import type { Logger } from '@gregor/base'
 export function notifySystemdReady(logger: Logger): void {
   if (process.env['NOTIFY_SOCKET'] === undefined) return
   spawn('systemd-notify', ['--ready'], { stdio: 'ignore' }).on('error', ({ message }) => {
-    logger.warn({}, `cannot notify systemd that the broker is ready; systemd may stop it for that reason: ${message}`)
+    logger.warn({}, `cannot notify systemd that the broker is ready, so systemd may stop it: ${message}`)
   })
 }

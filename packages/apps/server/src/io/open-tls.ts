@@ -50,7 +50,7 @@ async function openForPeers(options: OpenTlsOptions): Promise<PeerSecurity | und
   const tls = await open(options, { listener: name, values, refuseNew })
   const problem = whyRefusedByNodes(tls.certificates, { tls, nodes })
   if (problem !== undefined) {
-    options.logger.warn({ listener: name }, `other nodes will refuse the certificate of ${name}: ${problem}`)
+    options.logger.warn({ listener: name }, `other nodes will reject the certificate of ${name}: ${problem}`)
   }
   const checksHost = values['ssl.endpoint.identification.algorithm'] !== ''
   const setBy = 'controller.quorum.voters or advertised.listeners'
@@ -87,6 +87,6 @@ function warnUnlessFor(host: string, { tls, name, who, setBy, logger }: Seen): v
   const names = tls.certificate.subjectAltName ?? 'no subject alternative name'
   logger.warn(
     { listener: name, host },
-    `${who} connect to ${host}, which is not in the certificate of ${name} (${names}): most will refuse it. Correct ${setBy}, or have a certificate issued for that host`
+    `${who} connect to ${host}, which is not in the certificate of ${name} (${names}), so most will reject the certificate. Correct ${setBy}, or have a certificate issued for that host`
   )
 }

@@ -21,14 +21,17 @@ export async function startAdmin(
     await server.listen(admin).catch((cause: unknown) => {
       const problem = problemOf(admin.port, cause)
       if (admin.asked)
-        throw new Error(`${problem}; move it with admin.listener and admin.port (-1 = no admin server)`, { cause })
+        throw new Error(
+          `${problem}; choose another address with admin.listener and admin.port (-1 disables the admin server)`,
+          { cause }
+        )
       log.warn('no admin server', {}, `${problem}. Metrics are not available: set admin.port to a free port`)
     })
   }
   for (const [port, key] of clientPortsOf(values)) {
     if (port === admin?.port) continue
     await server.listen({ host, port }).catch((cause: unknown) => {
-      throw new Error(`${problemOf(port, cause)}; move it with ${key}`, { cause })
+      throw new Error(`${problemOf(port, cause)}; choose another port with ${key}`, { cause })
     })
   }
 }

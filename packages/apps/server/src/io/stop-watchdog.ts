@@ -43,10 +43,10 @@ export function startStopWatchdog(options: StopWatchdogOptions): void {
   const { stoppedMs, nodeId, logger } = options
   if (stoppedMs === 0) return
   const unwatched = (reason: string): void => {
-    logger.info({}, `there is no watchdog that ends this process when it is stopped (SIGSTOP): ${reason}`)
+    logger.info({}, `cannot start the watchdog that kills this process when it is stopped (SIGSTOP): ${reason}`)
   }
-  if (process.platform !== 'linux') return unwatched('it needs Linux')
-  const message = `process ${process.pid} was stopped (SIGSTOP) for ${stoppedMs} ms and has been ended, so that its clients connect to the new leaders (stopped.process.kill.ms)`
+  if (process.platform !== 'linux') return unwatched('it requires Linux')
+  const message = `process ${process.pid} was stopped (SIGSTOP) for ${stoppedMs} ms and has been killed, so that its clients connect to the new leaders (stopped.process.kill.ms)`
   const looks = Math.max(1, Math.round(stoppedMs / 1_000 / LOOK_SECONDS))
   const parameters = [process.pid, looks, nodeId, message].map(String)
   const watchdog = spawn('bash', ['-c', script, 'gregor-watchdog', ...parameters], {

@@ -14,7 +14,7 @@ export interface UnexpectedClientsOptions {
 }
 
 const placeOf = (port: number): string =>
-  `port ${port}, where the nodes of the cluster serve each other over gRPC (controller.listener.names)`
+  `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
 /** Logs which kind of client connected to the port between nodes by mistake, and which address it should use. */
 export function warnOfUnexpectedClients({
@@ -32,18 +32,22 @@ export function warnOfUnexpectedClients({
       const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
       log.warn(kind, { client }, `a Kafka client connected to ${here}. Kafka clients must use ${where}`)
     } else if (what === 'tls') {
-      log.warn(kind, { client }, `a client used TLS on ${here}, without TLS. If it is a node, it needs ${inMap}, too`)
+      log.warn(
+        kind,
+        { client },
+        `a client used TLS on ${here}, but the port is plaintext. If the client is a node, it also needs ${inMap}`
+      )
     } else if (what === 'http2') {
       log.warn(
         kind,
         { client },
-        `a client spoke in the clear on ${here}, with TLS. If it is a node, it needs ${inMap}, too`
+        `a client used plaintext on ${here}, but the port requires TLS. If the client is a node, it also needs ${inMap}`
       )
     } else {
       log.warn(
         kind,
         { client },
-        `a client that does not speak HTTP/2 connected to ${here}. Metrics and health are on admin.port`
+        `a client that does not speak HTTP/2 connected to ${here}. Metrics and health checks are on admin.port`
       )
     }
   }
@@ -62,6 +66,6 @@ export function warnOfRefusedClients(options: {
   const here = placeOf(options.port)
   return ({ client, what }) => {
     const host = client.replace(/:\d+$/, '')
-    log.warn(`${host} ${what}`, { client }, `refused a connection to ${here}: the client ${what}`)
+    log.warn(`${host} ${what}`, { client }, `rejected a connection to ${here}: the client ${what}`)
   }
 }

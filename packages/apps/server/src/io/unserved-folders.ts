@@ -16,7 +16,7 @@ export function warnOfUnserved({ file, processes }: Pick<HostConfig, 'file' | 'p
     )
     .map(
       ([folder, id]) =>
-        `${join(folder, id)} has the data of broker ${id}, which this file does not run. Raise gregor.processes again, ` +
-        `or give its replicas to others: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\`, then delete the folder`
+        `${join(folder, id)} contains the data of broker ${id}, which this config does not start. Raise gregor.processes again, ` +
+        `or move its replicas to other brokers: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\`, then delete the directory`
     )
 }

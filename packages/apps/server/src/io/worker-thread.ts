@@ -42,7 +42,7 @@ export class WorkerThread<Task, Answer> {
 
   #open(): Worker {
     const worker = new Worker(this.#entry)
-    let cause = new Error('the thread ended')
+    let cause = new Error('the thread exited')
     worker.on('message', (answer: Answer) => this.#finish(answer))
     worker.on('error', (error) => (cause = error))
     worker.on('exit', () => {

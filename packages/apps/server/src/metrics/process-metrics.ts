@@ -8,47 +8,47 @@ export const processMetrics = defineMetrics({
   brokerState: {
     name: 'kafka_server_kafkaserver_brokerstate',
     type: 'gauge',
-    help: "State of the broker in Kafka's numbers: 1 = starting, 3 = running, 6 = shutting down."
+    help: 'Broker state, numbered as in Kafka: 1 = starting, 3 = running, 6 = shutting down.'
   },
   handlerIdle: {
     name: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent',
     type: 'gauge',
-    help: 'Recent fraction of the time (0 to 1) in which the event loop was idle.'
+    help: 'Fraction of recent time (0 to 1) that the event loop was idle.'
   },
   networkIdle: {
     name: 'kafka_network_socketserver_networkprocessoravgidle_percent',
     type: 'gauge',
-    help: 'Recent fraction of the time (0 to 1) in which the event loop was idle; it does the work of all network threads.'
+    help: "Fraction of recent time (0 to 1) that the event loop was idle. The event loop does the work of Kafka's network threads."
   },
   networkIdleUnsuffixed: {
     name: 'kafka_network_socketserver_networkprocessoravgidlepercent',
     type: 'gauge',
-    help: 'Same as networkprocessoravgidle_percent, under the name of other exporter rules.'
+    help: 'Same as networkprocessoravgidle_percent, under the name that other JMX exporter rules produce.'
   },
   diskReadBytes: {
     name: 'kafka_server_kafkaserver_linux_disk_read_bytes',
     type: 'gauge',
-    help: 'Bytes that this process read from disks (Linux only).'
+    help: 'Bytes that this process has read from disk (Linux only).'
   },
   diskWriteBytes: {
     name: 'kafka_server_kafkaserver_linux_disk_write_bytes',
     type: 'gauge',
-    help: 'Bytes that this process wrote to disks (Linux only).'
+    help: 'Bytes that this process has written to disk (Linux only).'
   },
   lostLogLines: {
     name: 'gregor_process_log_lines_lost_total',
     type: 'counter',
-    help: "Lines of the broker's own log that were dropped because the disk was full or the output was not read."
+    help: 'Broker log lines that were dropped because the disk was full or the output was not being read.'
   },
   loopBusy: {
     name: 'gregor_event_loop_busy_seconds_total',
     type: 'counter',
-    help: 'Seconds in which the event loop was busy. Its rate is the load of one core; at 1, requests queue.'
+    help: 'Total seconds that the event loop was busy. The rate is the utilization of one core; at 1, requests queue up.'
   },
   loopDelay: {
     name: 'gregor_event_loop_delay_seconds',
     type: 'histogram',
-    help: 'Delay of a 200 ms timer. Requests may have to wait as long.',
+    help: 'Event loop delay, measured with a 200 ms timer. Requests may be delayed by the same amount.',
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5]
   },
   memoryBytes: {
@@ -65,6 +65,6 @@ export const processMetrics = defineMetrics({
   heapLimit: {
     name: 'gregor_memory_heap_limit_bytes',
     type: 'gauge',
-    help: 'Largest object heap that Node allows; the process ends when it is full.'
+    help: 'Maximum heap size that Node.js allows. The process exits when the heap is full.'
   }
 })

@@ -30,28 +30,31 @@ interface AdminRoute {
 /** The rows of the table of routes that every node serves from its start, to everybody. */
 export const adminRoutes = {
   '/metrics': {
-    doc: 'All metrics, for Prometheus.',
+    doc: 'Returns all metrics in Prometheus format.',
     answer: async ({ scrape }) => ({ status: 200, ...(await scrape()) })
   },
   '/healthz': {
-    doc: 'Answers 200 while the process responds.',
+    doc: 'Returns 200 as long as the process is responsive.',
     answer: (): AdminAnswer => ({ status: 200, text: 'ok\n' })
   },
   '/readyz': {
-    doc: 'Answers 503 with the reason until the broker serves clients.',
+    doc: 'Returns 503 with the reason until the broker is serving clients.',
     answer: ({ readiness }) => readinessAnswer(readiness())
   },
   '/caught-up': {
-    doc: 'Answers 503 until the node is ready and has caught up since its start. For readiness probes.',
+    doc: 'Returns 503 until the node is ready and has caught up after startup. Use it for readiness probes.',
     answer: ({ caughtUp }) => readinessAnswer(caughtUp())
   },
   '/in-sync': {
-    doc: 'Answers 503 until all replicas of the broker are in sync.',
+    doc: 'Returns 503 until all replicas on the broker are in sync.',
     answer: ({ inSync }) => readinessAnswer(inSync())
   },
-  '/balance': { doc: 'At the active controller: which replicas it would move.', answer: balanceAnswer },
+  '/balance': {
+    doc: 'Returns the replicas that the balancer would move. Served by the active controller.',
+    answer: balanceAnswer
+  },
   '/groups/history': {
-    doc: 'At the coordinator of `?group=NAME`: the recent events of the group.',
+    doc: "Returns the recent events of the group `?group=NAME`. Served by the group's coordinator.",
     answer: historyAnswer
   }
 } satisfies Record<string, AdminRoute>
@@ -89,7 +92,7 @@ function readinessAnswer({ ready, detail }: Readiness): AdminAnswer {
 
 async function historyAnswer({ groupHistory }: AdminSources, url: string): Promise<AdminAnswer> {
   const group = new URL(url, 'http://localhost').searchParams.get('group')
-  if (group === null) return { status: 400, text: 'The group is missing: /groups/history?group=NAME\n' }
+  if (group === null) return { status: 400, text: 'The group parameter is missing: /groups/history?group=NAME\n' }
   const { status, body } = (await groupHistory(group)) ?? { status: 503, body: { error: 'starting' } }
   return json(status, body)
 }

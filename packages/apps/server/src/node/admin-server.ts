@@ -23,9 +23,9 @@ export function createAdminServer(options: {
   const serve = async (exchange: NodeExchange): Promise<AdminAnswer | void> => {
     if (!values['http.enable']) return onlyAdminPaths('This node has http.enable=false')
     if (!roles.broker)
-      return onlyAdminPaths('This node is a controller: ask a broker for the console, records and schemas')
+      return onlyAdminPaths('This node is a controller: use a broker for the console, records and schemas')
     const node = options.node()
-    if (node === undefined) return refusal(503, 'This broker is opening its logs. Try again, or ask another broker.')
+    if (node === undefined) return refusal(503, 'This broker is opening its logs. Try again, or use another broker.')
     return node.serveHttp(exchange).catch((error: unknown) => refusal(503, asError(error).message))
   }
   return new AdminHttp({

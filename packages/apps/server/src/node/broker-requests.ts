@@ -63,7 +63,9 @@ export class BrokerRequests {
     if (broker === this.#options.nodeId) return this.#options.serveMisplacedState(request)
     const response = await this.#connectionTo(broker).call({ misplacedState: request }, { deadlineMs })
     if (response.misplacedState !== undefined) return response.misplacedState
-    throw new Error(`broker ${broker} refused: ${errorInfo(response.errorCode).name}: ${response.errorMessage}`)
+    throw new Error(
+      `broker ${broker} rejected the request: ${errorInfo(response.errorCode).name}: ${response.errorMessage}`
+    )
   }
 
   async answerMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
@@ -80,7 +82,7 @@ export class BrokerRequests {
     const answer = await this.#connectionTo(broker).call({ brokerRequest }, { deadlineMs })
     if (answer.brokerResponse !== undefined) return answer.brokerResponse.body
     const { errorCode, errorMessage } = answer
-    throw new Error(`broker ${broker} refused: ${errorInfo(errorCode).name}: ${errorMessage}`)
+    throw new Error(`broker ${broker} rejected the request: ${errorInfo(errorCode).name}: ${errorMessage}`)
   }
 
   #connectionTo(broker: BrokerId): PeerConnection {

@@ -31,7 +31,7 @@ export class CaughtUp {
     const { image, quorumStatus } = this.#controller
     const shouldVote = image.quorumMembers.get(this.#nodeId)?.voter === true
     if (shouldVote && !(quorumStatus?.voting === true && quorumStatus.confState.voters.includes(this.#nodeId))) {
-      return { ready: false, detail: 'catching up: not a voter of the quorum again yet' }
+      return { ready: false, detail: 'catching up: has not rejoined the quorum as a voter yet' }
     }
     const [first, ...others] = this.#stillPending().filter(({ leader }) => leader !== NO_BROKER)
     if (first === undefined) return { ready: true, detail: 'caught up' }

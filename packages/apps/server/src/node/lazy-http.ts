@@ -50,11 +50,12 @@ export class LazyHttp {
       this.#opened ??= this.#open()?.catch((error: unknown) => {
         // Perhaps there was no file descriptor: the next request tries again.
         this.#opened = undefined
-        this.#logger.error({ err: error }, 'the code for HTTP cannot be loaded')
+        this.#logger.error({ err: error }, 'cannot load the HTTP services')
         throw error
       })
     }
-    if (this.#opened === undefined) throw new Error(`This broker ${this.#isClosed ? 'stops' : 'has no HTTP'}.`)
+    if (this.#opened === undefined)
+      throw new Error(`This broker ${this.#isClosed ? 'is shutting down' : 'does not serve HTTP'}.`)
     return this.#opened
   }
 }

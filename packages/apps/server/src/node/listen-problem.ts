@@ -5,11 +5,11 @@ import type { Endpoint } from '@gregor/metadata'
 export function listenProblem(error: NodeJS.ErrnoException): string {
   switch (error.code) {
     case 'EADDRINUSE':
-      return 'another process uses that port: stop it, or choose another port'
+      return 'another process is using that port: stop it, or choose another port'
     case 'EADDRNOTAVAIL':
       return 'this host does not have that address: use one of its addresses, or leave the host empty for all of them'
     case 'EACCES':
-      return 'permission denied: ports below 1024 need a privilege, so choose a higher one'
+      return 'permission denied: ports below 1024 require privileges, so choose a higher port'
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
       return 'the host name cannot be resolved: correct it, or leave the host empty for all addresses'
@@ -32,7 +32,7 @@ export function clientListenFailure(cause: ListenError): Error {
 
 /** The error when the listener for other nodes cannot be opened. */
 export function peerListenFailure(address: { readonly host: string; readonly port: number }, cause: Error): Error {
-  const message = `cannot listen for other nodes on ${addressText(address)}: ${listenProblem(cause)} (the listener that controller.listener.names names)`
+  const message = `cannot listen for other nodes on ${addressText(address)}: ${listenProblem(cause)} (the listener in controller.listener.names)`
   return new Error(message, { cause })
 }
 

@@ -55,7 +55,7 @@ export async function readFolderIdentities(options: {
     }
     if (found !== undefined && found.nodeId !== nodeId) {
       throw new FolderIdentityError(
-        `the folder belongs to node ${found.nodeId} according to ${join(folder, fileName)}, but node.id is ${nodeId}: correct log.dirs or node.id`
+        `the directory belongs to node ${found.nodeId} according to ${join(folder, fileName)}, but node.id is ${nodeId}: correct log.dirs or node.id`
       )
     }
     identities.push(
@@ -72,7 +72,7 @@ export async function readFolderIdentities(options: {
   const clusters = new Set(identities.flatMap(({ clusterId }) => clusterId ?? []))
   if (clusters.size > 1) {
     throw new FolderIdentityError(
-      `the folders of log.dirs belong to different clusters (${[...clusters].join(', ')}): correct log.dirs`
+      `the directories in log.dirs belong to different clusters (${[...clusters].join(', ')}): correct log.dirs`
     )
   }
   return identities
@@ -136,7 +136,7 @@ async function readWhole(
   if (copy === undefined || !isWhole(copy)) return text
   logger.warn(
     { path },
-    `the checksum of ${fileName} is wrong, so its copy is used. To edit the file by hand, remove the line ${checksumKey}`
+    `the checksum of ${fileName} is wrong, so the backup copy is used. To edit the file by hand, remove the ${checksumKey} line`
   )
   return copy
 }
@@ -152,10 +152,12 @@ async function readIdentity(
   const nodeId = Number(values.get('node.id') ?? values.get('broker.id') ?? Number.NaN)
   const directoryId = values.get('directory.id')
   if (!Number.isInteger(nodeId)) {
-    throw new FolderIdentityError(`${path} has no node.id: restore the file, or remove the folder if it is empty`)
+    throw new FolderIdentityError(`${path} has no node.id: restore the file, or remove the directory if it is empty`)
   }
   if (directoryId === undefined) {
-    throw new FolderIdentityError(`${path} has no directory.id: restore the file, or remove the folder if it is empty`)
+    throw new FolderIdentityError(
+      `${path} has no directory.id: restore the file, or remove the directory if it is empty`
+    )
   }
   return {
     folder,

@@ -13,7 +13,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   const topic = [...image.topics.values()].find(({ name }) => isTieredTopic(image, name))
   if (topic === undefined) return undefined
   return new Error(
-    `topic ${topic.name} keeps records in a bucket, and this node has none. Add remote.log.storage.system.enable=true and the gregor.tier.* lines of the other nodes to its config`
+    `topic ${topic.name} keeps records in a bucket, but this node has no bucket configured. Add remote.log.storage.system.enable=true and the other nodes' gregor.tier.* settings to its config`
   )
 }
 

@@ -145,7 +145,7 @@ export class NodeTier {
       if (conditionalWrites !== 'supported') {
         logger.warn(
           { conditionalWrites },
-          `the store ${conditionalWrites === 'refused' ? 'refuses' : 'ignores'} conditional writes (If-None-Match), so two clusters that start at the same time can both claim one prefix. Give each cluster its own gregor.tier.prefix`
+          `the object store ${conditionalWrites === 'refused' ? 'rejects' : 'ignores'} conditional writes (If-None-Match), so two clusters that start at the same time can both claim the same prefix. Give each cluster its own gregor.tier.prefix`
         )
       }
       logger.info({ bucket: this.#parts.config.values['gregor.tier.bucket'], root }, 'the bucket is ready')

@@ -149,7 +149,7 @@ async function readFirstUsers(options: {
   if (config.values['gregor.bootstrap.scram'] !== undefined) {
     platform.logger.info(
       {},
-      'gregor.bootstrap.scram has no effect: the cluster exists, and `gregor users` changes its users'
+      'gregor.bootstrap.scram has no effect because the cluster already exists: use `gregor users` to change its users'
     )
   }
   return []
@@ -255,8 +255,8 @@ class Node {
     }
     if (controller?.quorumStatus === undefined) {
       const why = this.#metadataLog.isLost
-        ? 'its metadata log was lost, and a majority of the voters must be up to admit it again'
-        : 'the first start needs all voters, and a node with an empty disk needs a majority of them to admit it'
+        ? 'its metadata log was lost, and a majority of the voters must be up to readmit it'
+        : 'the first start requires all voters, and a node with an empty disk must be admitted by a majority of them'
       return { ready: false, detail: `not a member of the quorum yet: ${why}` }
     }
     if (controller.lifecycle.brokerEpoch < 0) {
@@ -265,13 +265,13 @@ class Node {
         detail: whyLost === undefined ? 'not registered with the active controller yet' : noLeader
       }
     }
-    if (!this.#serving) return { ready: false, detail: 'the listeners for clients are not open' }
+    if (!this.#serving) return { ready: false, detail: 'the client listeners are not open' }
     if (controller.lifecycle.fenced) return { ready: false, detail: 'fenced by the active controller' }
     return { ready: true, detail: 'ready' }
   }
 
   get shortages(): readonly string[] {
-    const ofLogs = this.#logs.shortages.map(({ where, advice }) => `records wait for ${where}: ${advice}`)
+    const ofLogs = this.#logs.shortages.map(({ where, advice }) => `writes are waiting for ${where}: ${advice}`)
     if (this.#broker?.isOutOfDescriptors !== true) return ofLogs
     return [...ofLogs, `new client connections are refused: ${shortageAdvice('EMFILE')}`]
   }
@@ -323,7 +323,7 @@ class Node {
     logger.info({ nodeId, quorum: this.#config.voters.map(({ id }) => id) }, 'waiting for the quorum')
     const { lifecycle } = controller
     lifecycle.ready.then(
-      () => logger.info({ brokerEpoch: lifecycle.brokerEpoch }, 'registered, and serving clients'),
+      () => logger.info({ brokerEpoch: lifecycle.brokerEpoch }, 'registered and serving clients'),
       this.#onFailure
     )
   }
@@ -332,9 +332,12 @@ class Node {
     const { logger } = this.#platform
     const controller = this.#controller
     if (controller !== undefined && this.#serving && this.#config.values['controlled.shutdown.enable']) {
-      logger.info({}, 'shutdown: moving leaderships away')
+      logger.info({}, 'shutdown: transferring leadership of partitions')
       const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
-      logger.info({}, letGo ? 'shutdown: all leaderships are moved' : 'shutdown: no controller answered; continuing')
+      logger.info(
+        {},
+        letGo ? 'shutdown: leadership of all partitions transferred' : 'shutdown: no controller responded; continuing'
+      )
     }
     logger.info({}, 'shutdown: closing the listeners')
     await this.#http.close()

@@ -61,8 +61,8 @@ export function descriptorWarning(
   const enough = kept(there) + 2 * wanted
   return (
     `the limit of ${limit} open files and connections is low for ${there.partitions} partitions: ` +
-    `their files have to be reopened all the time, and only ${connections} client connections are accepted. ` +
-    `Allow at least ${enough}, better 100000 (LimitNOFILE of systemd, ulimit -n, --ulimit nofile of Docker)`
+    `their files have to be reopened constantly, and only ${connections} client connections are accepted. ` +
+    `Allow at least ${enough}, preferably 100000 (LimitNOFILE in systemd, ulimit -n, or --ulimit nofile in Docker)`
   )
 }
 

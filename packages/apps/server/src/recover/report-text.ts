@@ -18,9 +18,9 @@ export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): 
     ...nodes.map(nodeText),
     '',
     'What may be lost:',
-    `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would be back. Brokers rename logs that the metadata does not list to *-stray, and do not delete them.`,
-    '- Records that only the lost disks had. Each partition continues with the longest log among the brokers that run when this node starts.',
-    ...(risks.length > 0 ? risks : ['Every partition had an in-sync replica on a surviving node at that entry.'])
+    `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would reappear. Brokers rename logs that the metadata does not list to *-stray, and do not delete them.`,
+    '- Records that were stored only on the lost disks. Each partition continues with the longest log among the brokers that are running when this node starts.',
+    ...(risks.length > 0 ? risks : ['As of that entry, every partition had an in-sync replica on a surviving node.'])
   ].join('\n')
 }
 
@@ -28,21 +28,21 @@ function nodeText({ nodeId, voter, metadata, failure }: Plan['nodes'][number]): 
   const node = `- ${voter ? 'Voter' : 'Node'} ${nodeId}`
   if (metadata === 'present') return `${node} has its metadata log.`
   if (metadata === 'lost') return `${node} has lost its metadata log.`
-  return `${node} does not respond${failure === undefined ? '' : ` (${failure})`}. If it has its disk, start it first: its metadata may be newer.`
+  return `${node} does not respond${failure === undefined ? '' : ` (${failure})`}. If it still has its disk, start it first: its metadata may be newer.`
 }
 
 function riskText({ waitsFor, outOfSyncOn }: Plan['partitionsAtRisk'][number]): string {
   const otherwise =
     outOfSyncOn.length === 0
-      ? 'no surviving broker has a copy, so they stay offline until an unclean election continues without the records'
-      : `only a copy that was out of sync is left, on broker ${outOfSyncOn.join(', ')}`
+      ? 'no surviving broker has a replica, so the partitions stay offline until an unclean election, which loses the records'
+      : `only an out-of-sync replica is left, on broker ${outOfSyncOn.join(', ')}`
   if (waitsFor.length === 0) return otherwise
   return `the partitions stay offline until broker ${waitsFor.join(' or ')} is back, or until an unclean election. Without that disk, ${otherwise}`
 }
 
 export function mayBeNeedlessText(nodeId: number, { nodes }: Plan): string {
   const voters = nodes.filter(({ voter, metadata }) => voter && metadata !== 'lost').map((node) => node.nodeId)
-  return `a majority of the voters may still have their metadata logs (${[nodeId, ...voters].join(', ')}). If so, start them and check their network: the quorum then loses nothing. If they are lost for good, add --accept-loss`
+  return `a majority of the voters may still have their metadata logs (${[nodeId, ...voters].join(', ')}). If so, start them and check their network: the quorum then recovers without data loss. If they are permanently lost, add --accept-loss`
 }
 
 export function dryRunText(nodeId: number, plan: Plan): string {
@@ -51,5 +51,5 @@ export function dryRunText(nodeId: number, plan: Plan): string {
 }
 
 export function recoveredText(nodeId: number): string {
-  return `Node ${nodeId} is now the only voter. Start all other nodes that are not running, and then this one. The former voters vote again when they have caught up, which \`gregor quorum\` shows. Do not run this command on another node.`
+  return `Node ${nodeId} is now the only voter. Start all other nodes that are not running, and then this one. The former voters become voters again once they have caught up; check with \`gregor quorum\`. Do not run this command on another node.`
 }

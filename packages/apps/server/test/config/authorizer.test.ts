@@ -14,12 +14,12 @@ const warningsOf = (...lines: readonly string[]) => readNodeConfig('f', node + l
 
 describe('the authorizer of a config file', () => {
   test("is Gregor's own, also under the names of Kafka's older ones", () => {
-    const open = expect.stringContaining('whoever reaches 127.0.0.1:19092 can read and change everything')
+    const open = expect.stringContaining('anyone who can reach 127.0.0.1:19092 can read and change everything')
     expect(warningsOf(`authorizer.class.name=${standard}`)).toEqual([open])
     const older = 'kafka.security.authorizer.AclAuthorizer'
     expect(warningsOf(`authorizer.class.name=${older}`)).toEqual([
       open,
-      expect.stringContaining(`${older} is an old name`)
+      expect.stringContaining(`${older} is a former name`)
     ])
   })
 

@@ -29,7 +29,7 @@ test.each([
 })
 
 test.each([
-  [{ 'http.listener.names': 'C' }, 'the listeners for clients are A, B'],
+  [{ 'http.listener.names': 'C' }, 'the client listeners are A, B'],
   [{ 'rest.port': '0' }, 'must be a port'],
   [{ 'rest.port': '8082', 'http.enable': 'false' }, 'needs http.enable=true']
 ])('%j is refused', (settings, message) => {

@@ -77,7 +77,7 @@ describe('node config', () => {
   test.each([
     ['/a,/a', 'has /a twice'],
     ['/a,/a/', 'has /a twice'],
-    ['/a,', 'allowed is a comma-separated list']
+    ['/a,', 'expected a comma-separated list']
   ])('log.dirs: %s is refused', (value, message) => {
     expect(problemsOf(combined.replace('/data/a,/data/b', value))).toEqual([expect.stringContaining(message)])
   })
@@ -92,8 +92,8 @@ describe('node config', () => {
   test('all that is wrong with a file is told at once, and nothing twice', () => {
     const text = combined.replace('node.id=2', 'node.id=two').replace('controller.listener.names=CONTROLLER', '')
     expect(problemsOf(`${text}num.partitions=0\n`)).toEqual([
-      expect.stringContaining('node.id=two: allowed is'),
-      expect.stringContaining('num.partitions=0: allowed is'),
+      expect.stringContaining('node.id=two: expected'),
+      expect.stringContaining('num.partitions=0: expected'),
       expect.stringContaining('controller.listener.names: is required')
     ])
   })
@@ -113,9 +113,7 @@ describe('node config', () => {
     const { clientListeners, advertised, warnings } = readNodeConfig('f', map('SSL'))
     expect([clientListeners[0]!.securityProtocol, advertised[0]!.securityProtocol]).toEqual(['SSL', 'SSL'])
     expect(warnings).toEqual([
-      expect.stringMatching(
-        /nodes speak with each other in the clear.*Set CONTROLLER:SSL in listener\.security\.protocol\.map/
-      )
+      expect.stringMatching(/nodes communicate in plaintext.*Set CONTROLLER:SSL in listener\.security\.protocol\.map/)
     ])
   })
 
@@ -131,7 +129,7 @@ describe('node config', () => {
       expect.stringContaining('needs an entry for the listener EXTERNAL, as in EXTERNAL:PLAINTEXT')
     ])
     expect(named('EXTERNAL', 'listener.security.protocol.map=EXTERNAL:TLS')).toContainEqual(
-      expect.stringContaining('has EXTERNAL:TLS; protocols are PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL')
+      expect.stringContaining('has EXTERNAL:TLS; valid protocols are PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL')
     )
     expect(named('EXTERNAL', 'listener.security.protocol.map=EXTERNAL:SSL')).toContainEqual(
       expect.stringContaining('needs an entry for the listener CONTROLLER')
@@ -143,9 +141,7 @@ describe('node config', () => {
       `${combined}listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:${protocol}\n`
     const { peerListener, warnings } = readNodeConfig('f', map('SSL'))
     expect(peerListener).toEqual({ name: 'CONTROLLER', securityProtocol: 'SSL' })
-    expect(warnings).toEqual([
-      expect.stringMatching(/every certificate that the trust store of CONTROLLER vouches for/)
-    ])
+    expect(warnings).toEqual([expect.stringMatching(/every certificate that the trust store of CONTROLLER trusts/)])
     for (const protocol of ['SASL_SSL', 'SASL_PLAINTEXT']) {
       expect(problemsOf(map(protocol))).toEqual([
         expect.stringMatching(`has CONTROLLER:${protocol}, .* use CONTROLLER:SSL, or CONTROLLER:PLAINTEXT`)
@@ -203,7 +199,7 @@ log.retention.check.interval.ms=300000
       nodeId: 7,
       roles: { broker: true, controller: true },
       admin: { port: 9647 },
-      warnings: ['node 7 is not in controller.quorum.voters: it joins their quorum as an observer']
+      warnings: ['node 7 is not in controller.quorum.voters, so it joins the quorum as an observer']
     })
     const broker = readNodeConfig('f', outsider.replace('broker,controller', 'broker'))
     expect([broker.roles, broker.warnings]).toEqual([{ broker: true, controller: false }, []])
@@ -328,17 +324,21 @@ controller.listener.names=CONTROLLER
 
   test('bad values are all told, with file, line, key, value and what is allowed', () => {
     expect(problemsOf(`${combined}num.partitions=many\nauto.create.topics.enable=yes\n`)).toEqual([
-      'server.properties:8: num.partitions=many: allowed is a whole number from 1 to 2147483647',
-      'server.properties:9: auto.create.topics.enable=yes: allowed is true or false'
+      'server.properties:8: num.partitions=many: expected a whole number from 1 to 2147483647',
+      'server.properties:9: auto.create.topics.enable=yes: expected true or false'
     ])
   })
 
   test.each([
-    ['process.roles=broker,controller', '', /process\.roles: is required: broker,controller for both roles/],
+    [
+      'process.roles=broker,controller',
+      '',
+      /process\.roles: is required: broker, controller, or broker,controller for both roles/
+    ],
     [
       'process.roles=broker,controller',
       'process.roles=controller',
-      /listeners=.*: has PLAINTEXT, but a node with only the role controller serves no Kafka clients/
+      /listeners=.*: has PLAINTEXT, but a controller-only node does not serve Kafka clients/
     ],
     [
       'controller.quorum.voters=1@127.0.0.1:19092,2@127.0.0.1:19093,3@127.0.0.1:19094',
@@ -359,7 +359,7 @@ controller.listener.names=CONTROLLER
     [
       'process.roles=broker,controller',
       'process.roles=broker',
-      /:1: process\.roles=broker: node 2 is in controller\.quorum\.voters and therefore also needs the role controller/
+      /:1: process\.roles=broker: node 2 is in controller\.quorum\.voters and therefore also needs the controller role/
     ],
     ['2@127.0.0.1:19093', '2@127.0.0.1', /"2@127\.0\.0\.1" is not of the form id@host:port/],
     [

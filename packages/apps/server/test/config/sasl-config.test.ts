@@ -100,7 +100,7 @@ describe('the login of clients', () => {
       { accounts: new Map([['alice', 'alice-secret']]) }
     ])
     const lost = { environment: { KAFKA_OPTS: '-Djava.security.auth.login.config=/lost' }, readFile }
-    expect(() => readNodeConfig('f', text, lost)).toThrow('names /lost, which cannot be read: there is no /lost')
+    expect(() => readNodeConfig('f', text, lost)).toThrow('refers to /lost, which cannot be read: there is no /lost')
   })
 
   test('users of PLAIN may be missing, with a warning', () => {

@@ -30,12 +30,12 @@ describe('the keys of the bucket', () => {
   })
 
   test.each([
-    [[bucket], 'the URL of the store'],
-    [[endpoint], 'the name of a bucket that exists'],
+    [[bucket], 'the URL of the object store'],
+    [[endpoint], 'the name of an existing bucket'],
     [[endpoint, 'gregor.tier.bucket=s3://cold'], 'without s3://'],
     [[bucket, `${endpoint}/cold`], 'a URL without a path'],
-    [[bucket, `${endpoint}99999`], 'the URL of the store'],
-    [[bucket, endpoint, 'gregor.tier.prefix=a/../b'], 'must not have . or ..'],
+    [[bucket, `${endpoint}99999`], 'the URL of the object store'],
+    [[bucket, endpoint, 'gregor.tier.prefix=a/../b'], 'must not contain . or ..'],
     [[bucket, endpoint, 'gregor.tier.access.key.id=k'], 'is required with gregor.tier.access.key.id'],
     [
       [

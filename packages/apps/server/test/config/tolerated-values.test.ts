@@ -50,5 +50,5 @@ test.each([
   ['super.users=admin', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
   ['compression.gzip.level=10', '']
 ])('%s prevents the start with "%s"', (line, other) => {
-  expect(() => read(line, other)).toThrow(`${line}: allowed is`)
+  expect(() => read(line, other)).toThrow(`${line}: expected`)
 })

@@ -51,13 +51,13 @@ test.each([
   ['${dir:/secrets/../etc:passwd}', 'allowed.paths does not allow /secrets/../etc'],
   ['${dir:/secrets:../etc/passwd}', '../etc/passwd is not the name of a file in /secrets']
 ])('%s has no value, and the reason is told', (value, reason) => {
-  expect(resolved(value).problems).toEqual([`${value} has no value: ${reason}`])
+  expect(resolved(value).problems).toEqual([`${value} cannot be resolved: ${reason}`])
 })
 
 test('without a provider a variable is a text, and a provider of an unknown class is reported', () => {
   expect(resolved('${env:HOST}', '')).toMatchObject({ value: '${env:HOST}', problems: [] })
   const { problems } = resolved('a', 'config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n')
   expect(problems).toEqual([
-    expect.stringContaining('provider vault needs config.providers.vault.class; there are EnvVar')
+    expect.stringContaining('provider vault needs config.providers.vault.class; the supported classes are EnvVar')
   ])
 })

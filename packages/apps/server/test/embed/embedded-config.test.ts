@@ -54,13 +54,16 @@ describe('the config of a broker inside an application', () => {
   })
 
   test.each<[unknown, string]>([
-    [{}, "settings of startBroker: log.dirs: is required: the folders for the data, as in ['./data']"],
-    [{ ...data, 'gregor.processes': 2 }, 'gregor.processes: is for `gregor server`: startBroker runs one broker'],
+    [{}, "settings of startBroker: log.dirs: is required: the data directories, as in ['./data']"],
+    [
+      { ...data, 'gregor.processes': 2 },
+      'gregor.processes: applies only to `gregor server`: startBroker runs a single broker'
+    ],
     [
       { 'log.dir': ['data'], 'num.partition': 3 },
-      'num.partition: is not a key of brokers; did you mean num.partitions?'
+      'num.partition: is not a broker config; did you mean num.partitions?'
     ],
-    [{ ...data, 'num.partitions': 0 }, 'num.partitions=0: allowed is a whole number from 1 to 2147483647'],
+    [{ ...data, 'num.partitions': 0 }, 'num.partitions=0: expected a whole number from 1 to 2147483647'],
     [{ ...data, listeners: ['9092'] }, '"9092" is not of the form NAME://host:port, as in PLAINTEXT://:9092']
   ])('%j: says what to do', (settings, message) => {
     expect(() => embeddedConfig(settings as BrokerSettings)).toThrow(message)

@@ -32,7 +32,9 @@ test('node: one broker answers, as on a port of its own', async () => {
   const text = '# HELP a A.\n# TYPE a gauge\na 1\n'
   const metrics = { '/metrics': ok(text) }
   expect(await ask('/metrics?node=2', {}, metrics)).toEqual(ok(text))
-  expect(await ask('/metrics?node=3', {}, metrics)).toEqual(no(404, 'Broker 3 is not on this host. There are 1, 2.\n'))
+  expect(await ask('/metrics?node=3', {}, metrics)).toEqual(
+    no(404, 'Broker 3 is not on this host. This host runs 1, 2.\n')
+  )
   expect(await ask('/metrics', { '/metrics': no(503, 'down') }, metrics)).toEqual(
     ok(text.replace('a 1', 'a{node="2"} 1'))
   )

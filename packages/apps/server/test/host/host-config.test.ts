@@ -170,17 +170,17 @@ test('folders that a key names are those of the process', () => {
 test.each([
   [
     { 'controller.quorum.voters': '1@a:1,2@b:1,3@c:1' },
-    'gregor.processes.id.step=10 on all hosts: the ids here are then 1, 11'
+    'gregor.processes.id.step=10 on all hosts: this host then uses the ids 1, 11'
   ],
   [{ listeners: 'PLAINTEXT://:0,CONTROLLER://:19092' }, 'listeners=PLAINTEXT://:0,CONTROLLER://:19092: has port 0'],
-  [{ listeners: 'PLAINTEXT://:65534,CONTROLLER://:19092', 'gregor.processes': '3' }, 'use one up to 65533'],
-  [{ 'gregor.memory.max.bytes': '300000000' }, 'which need 402653184 or more'],
+  [{ listeners: 'PLAINTEXT://:65534,CONTROLLER://:19092', 'gregor.processes': '3' }, 'use a port no higher than 65533'],
+  [{ 'gregor.memory.max.bytes': '300000000' }, 'which need at least 402653184'],
   [{ 'admin.port': '0' }, 'admin.port=0: must be a port, or -1'],
   [
     { 'process.roles': 'controller', listeners: 'CONTROLLER://:19092', 'advertised.listeners': '' },
-    'a node with only the role controller is one process'
+    'a controller-only node runs as one process'
   ],
-  [{ 'gregor.processes': '101' }, 'gregor.processes=101: allowed is a whole number from 1 to 100']
+  [{ 'gregor.processes': '101' }, 'gregor.processes=101: expected a whole number from 1 to 100']
 ])('%j does not work with several processes, and what would is said', (settings, message) => {
   expect(refusal({ 'gregor.processes': '2', ...settings })).toContain(message)
 })
@@ -202,9 +202,9 @@ test('a process reads the same config from what it is handed, without the variab
 test.each([
   [{ 'num.partitions': '3', 'gregor.processes': '4' }, undefined],
   [{ 'gregor.processes': '1' }, undefined],
-  [{ 'gregor.processes.id.step': '100' }, 'the ids of processes change'],
+  [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
-  [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, 'broker 1 would get a port of another one']
+  [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
 ])('processes can change one after the other to %j: unless %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
@@ -213,5 +213,5 @@ test.each([
 test('more processes than cores cause a warning', () => {
   const host = read({ 'gregor.processes': '3' })
   expect(warnOfCores(host, 3)).toEqual([])
-  expect(warnOfCores(host, 2)).toEqual([expect.stringContaining('is 3, more than the cores that it may use (2)')])
+  expect(warnOfCores(host, 2)).toEqual([expect.stringContaining('is 3, more than the available cores (2)')])
 })

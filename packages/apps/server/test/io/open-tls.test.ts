@@ -49,7 +49,7 @@ test('ssl.endpoint.identification.algorithm: a certificate for another host is w
 test('what other nodes will refuse is told at the start, and no trust store stops it', async () => {
   const forServers = authority.issue('/CN=node', { usage: 'serverAuth' }).file
   expect((await open(ownKey(forServers), trust)).told).toEqual([
-    expect.stringMatching(/other nodes will refuse the certificate of CONTROLLER: .* clientAuth/)
+    expect.stringMatching(/other nodes will reject the certificate of CONTROLLER: .* clientAuth/)
   ])
   await expect(open(ownKey(own))).rejects.toThrow(/listener CONTROLLER: .* needs ssl\.truststore\.location/)
 })

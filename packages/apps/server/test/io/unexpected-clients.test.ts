@@ -15,7 +15,7 @@ test('a node that is refused again and again is told once a minute, and another 
   refuse('10.0.0.2:40000')
   nowMs = 60_000
   refuse('10.0.0.1:50000')
-  const message = expect.stringMatching(/^refused a connection to port 19092, .*: the client is a stranger$/)
+  const message = expect.stringMatching(/^rejected a connection to port 19092, .*: the client is a stranger$/)
   expect(lines).toEqual([
     [{ client: '10.0.0.1:40000' }, message],
     [{ client: '10.0.0.2:40000' }, message],

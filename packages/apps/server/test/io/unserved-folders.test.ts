@@ -22,7 +22,7 @@ test('data of a broker that no longer runs here is told, with what to do', () =>
   expect(warnings(1, 2, 3)).toEqual([])
   expect(warnings(1, 2)).toEqual([
     expect.stringMatching(
-      /brokers\/3 has the data of broker 3, .*`gregor brokers drain 3`, then `gregor brokers remove 3`/
+      /brokers\/3 contains the data of broker 3, .*`gregor brokers drain 3`, then `gregor brokers remove 3`/
     )
   ])
 })

@@ -73,7 +73,7 @@ test('waits until a voter has its vote back', () => {
     member: { nodeId: self, directoryId: 'd', host: 'h', port: 1, voter: true }
   })
   voters.shift()
-  expect(detail()).toBe('catching up: not a voter of the quorum again yet')
+  expect(detail()).toBe('catching up: has not rejoined the quorum as a voter yet')
   voters.push(1)
   expect(detail()).toBe('caught up')
 })

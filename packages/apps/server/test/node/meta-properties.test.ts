@@ -89,7 +89,7 @@ describe('meta.properties', () => {
     const [first, second] = await read()
     await writeFolderIdentity({ ...first!, clusterId: 'one' }, fileSystem)
     await expect(read(2)).rejects.toThrow(
-      'the folder belongs to node 1 according to /a/meta.properties, but node.id is 2: correct log.dirs or node.id'
+      'the directory belongs to node 1 according to /a/meta.properties, but node.id is 2: correct log.dirs or node.id'
     )
     await writeFolderIdentity({ ...second!, clusterId: 'two' }, fileSystem)
     await expect(read()).rejects.toThrow('belong to different clusters (one, two)')

@@ -90,13 +90,13 @@ describe('a listener with TLS', () => {
     expect(await call(port, identity(alice))).not.toBe('closed')
     expect(lines.join()).toContain('User:ALICE')
     expect(await call(port, identity(authority.issue('/CN=bob')))).toBe('closed')
-    await told(lines, /no rule of ssl\.principal\.mapping\.rules fits CN=bob/)
+    await told(lines, /no rule in ssl\.principal\.mapping\.rules matches CN=bob/)
   })
 
   test.each([
-    ['required', 'no certificate', undefined, /showed no certificate, but this listener requires one/],
-    ['required', 'a foreign one', strangers, /is not signed by any that ssl\.truststore\.location has/],
-    ['requested', 'a foreign one', strangers, /showed the certificate of CN=mallory, which is not signed/]
+    ['required', 'no certificate', undefined, /presented no certificate, but this listener requires one/],
+    ['required', 'a foreign one', strangers, /is not signed by any certificate in ssl\.truststore\.location/],
+    ['requested', 'a foreign one', strangers, /presented the certificate of CN=mallory, which is not signed/]
   ])('ssl.client.auth: %s refuses %s, and says so in the log', async (clientAuth, _, issuer, line) => {
     const { port, lines } = await start({ 'ssl.client.auth': clientAuth })
     expect(await call(port, issuer && identity(issuer.issue('/CN=mallory')))).toBe('closed')

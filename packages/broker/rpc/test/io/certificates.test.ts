@@ -128,7 +128,7 @@ describe('nodes with certificates', () => {
     [
       'a node whose certificate is for servers',
       () => securedBy(authority.issue('/CN=node', { usage: 'serverAuth' }).file),
-      /is not made for clients/
+      /is not valid for client authentication/
     ]
   ])('refuse %s at every service, and say why', async (_, stranger, why) => {
     const used: string[] = []
@@ -213,7 +213,7 @@ describe('nodes with certificates', () => {
     for (const [next, line] of [
       [authority.issue('/CN=renamed').file, /super\.users does not have User:CN=renamed: first add/],
       [strangers.issue('/CN=node').file, /ssl\.truststore\.location does not have its issuer: first add/],
-      [authority.issue('/CN=node').file, /new connections get the new certificate/]
+      [authority.issue('/CN=node').file, /new connections use the new certificate/]
     ] as const) {
       copyFileSync(next, file)
       await security.tls.refresh()

@@ -23,7 +23,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   for (const list of ruleLists) {
     const names = rulesOf(ruleSet, list).map((rule) => textIn(rule, 'name') ?? '')
     if (names.includes('') || new Set(names).size < names.length) {
-      throw errors.invalidRules(`each of the ${list} needs a name of its own.`)
+      throw errors.invalidRules(`each of the ${list} needs a unique name.`)
     }
   }
   return ruleSet
@@ -33,7 +33,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
-  if (unknown !== undefined) throw errors.invalidRules(`"${unknown[0]}" is not known. Use ${known.join(', ')}.`)
+  if (unknown !== undefined) throw errors.invalidRules(`"${unknown[0]}" is unknown. Use ${known.join(', ')}.`)
 }
 
 export const rulesOf = (ruleSet: Fields | undefined, list: string): readonly Fields[] =>
@@ -62,7 +62,7 @@ export const isSameContract = (a: Contract, b: Contract): boolean =>
 /** Metadata, rules and references are compared on the event loop, so new ones must be small. */
 export function requireSmall(fields: object): void {
   if (JSON.stringify(fields).length <= 128 * 1024) return
-  throw errors.tooLarge('Metadata, rules and the list of references can have up to 128 KiB together.')
+  throw errors.tooLarge('Metadata, rules and the list of references must not exceed 128 KiB in total.')
 }
 
 /** Where both have a tag, property or rule of the same name, `over` wins. */

@@ -104,7 +104,7 @@ export function parseRecord(record: StoreRecord, timestamp: number): ParsedRecor
 
 function parseFields(text: string): Fields {
   const fields: unknown = JSON.parse(text)
-  if (!isFields(fields)) throw new Error('It is no JSON object.')
+  if (!isFields(fields)) throw new Error('It is not a JSON object.')
   return fields
 }
 

@@ -16,7 +16,7 @@ export function targetOf(state: RegistryState, from: string, { name, subject: na
   const target = version === -1 ? state.versionsOf(subject).findLast(isLive) : state.at({ subject, version })
   if (target !== undefined) return target
   throw errors.invalidSchema(
-    `the reference "${name}" needs version ${version} of subject '${subject}', which does not exist. Register that first.`
+    `the reference "${name}" needs version ${version} of subject '${subject}', which does not exist. Register that version first.`
   )
 }
 
@@ -38,7 +38,7 @@ export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
       length += target.schema.length
       if (seen.size > REFERENCES_MAX || length > REFERENCED_MIB_MAX * 2 ** 20) {
         throw errors.tooLarge(
-          `A schema can refer to at most ${REFERENCES_MAX} others, with ${REFERENCED_MIB_MAX} MiB in all.`
+          `A schema can reference at most ${REFERENCES_MAX} other schemas, with a total size of ${REFERENCED_MIB_MAX} MiB.`
         )
       }
       visit(target)

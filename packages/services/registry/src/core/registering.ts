@@ -29,7 +29,7 @@ export function checkMode(state: RegistryState, { subject, id }: Proposal): void
     throw errors.notPermitted(`Subject ${subject} is in mode ${mode}. Send an id, or set the mode to READWRITE.`)
   }
   if (!isImport(mode) && id !== undefined) {
-    throw errors.notPermitted(`Subject ${subject} is not in import mode. Leave out the id, or set the mode to IMPORT.`)
+    throw errors.notPermitted(`Subject ${subject} is not in import mode. Omit the id, or set the mode to IMPORT.`)
   }
 }
 
@@ -139,7 +139,7 @@ function requireLiveReferences(state: RegistryState, { subject, references }: Pl
 function freeId(state: RegistryState, { subject, id: wanted }: Proposal): number {
   const context = contextOf(subject)
   const id = wanted ?? (state.highestIds.get(context) ?? 0) + 1
-  if (id > INT32_MAX) throw errors.notPermitted(`Context '${context}' has used its last id. Use another context.`)
+  if (id > INT32_MAX) throw errors.notPermitted(`Context '${context}' has run out of ids. Use another context.`)
   if (state.withId(context, id).length === 0) return id
   throw errors.notPermitted(`Id ${id} belongs to another schema. Import into another context to keep both.`)
 }

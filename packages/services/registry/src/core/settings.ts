@@ -37,12 +37,13 @@ export function setMode(
   state: RegistryState,
   { scope, mode, force }: Scoped & { readonly mode: Mode; readonly force: boolean }
 ): Decision<null> {
-  if (mode === 'FORWARD' && scope !== globalScope) throw errors.invalidMode('FORWARD is only for the whole registry.')
+  if (mode === 'FORWARD' && scope !== globalScope)
+    throw errors.invalidMode('FORWARD can be set only for the whole registry.')
   const beginsImport = mode === 'IMPORT' && modeInForce(state, scope) !== 'IMPORT' && !force
   const inTheWay = beginsImport ? state.versionsIn(scope) : []
   if (inTheWay.some(isLive)) {
     throw errors.notPermitted(
-      'An import cannot begin where there are existing subjects. Delete them, or add ?force=true.'
+      'Cannot start an import while there are existing subjects. Delete them, or add ?force=true.'
     )
   }
   return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], answer: null }

@@ -8,7 +8,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/compatibility/subjects/{subject}/versions',
-    doc: 'Tells whether a schema could be registered. `verbose=true` adds the reasons.',
+    doc: 'Checks whether a schema could be registered. `verbose=true` adds the reasons.',
     right: needs.read,
     isReadOnly: true,
     answer: (call) => check(call, undefined)
@@ -16,7 +16,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/compatibility/subjects/{subject}/versions/{version}',
-    doc: 'Tells whether a schema is compatible with one version. `verbose=true` adds the reasons.',
+    doc: 'Checks whether a schema is compatible with one version. `verbose=true` adds the reasons.',
     right: needs.read,
     isReadOnly: true,
     answer: (call) => check(call, call.version)

@@ -42,7 +42,7 @@ export async function readBody(request: HttpRequest): Promise<Fields> {
   const parsing = /^utf-?8$/i.test(charset) ? request.json(BODY_BYTES_MAX) : parseIn(charset, request)
   const body = await parsing.catch((error: unknown) => {
     throw error instanceof HttpError && error.status === 413
-      ? errors.tooLarge('The request is too large. A schema can have up to 1 MiB.')
+      ? errors.tooLarge('The request is too large. A schema must not exceed 1 MiB.')
       : error
   })
   if (!isFields(body)) throw errors.malformed('The body must be a JSON object.')

@@ -28,42 +28,42 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/{id}',
-    doc: 'Gives the schema of an id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
+    doc: 'Returns the schema with this id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
     right: needs.read,
     answer: (call) => schemaAnswer(call, idIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/schema',
-    doc: 'Gives only the text of the schema of an id.',
+    doc: 'Returns only the text of the schema with this id.',
     right: needs.read,
     answer: async (call) => schemaText(call, await schemaOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/subjects',
-    doc: 'Lists the subjects that have an id. Takes `deleted`.',
+    doc: 'Lists the subjects that use this id. Takes `deleted`.',
     right: needs.list,
     answer: async (call) => call.page(await subjectsOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/versions',
-    doc: 'Lists the subjects and versions that have an id. Takes `deleted`.',
+    doc: 'Lists the subjects and versions that use this id. Takes `deleted`.',
     right: needs.list,
     answer: async (call) => call.page(await usesOfId(call)).map(({ subject, version }) => ({ subject, version }))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}',
-    doc: 'Gives the schema of a GUID. Takes `format`.',
+    doc: 'Returns the schema with this GUID. Takes `format`.',
     right: needs.read,
     answer: (call) => schemaAnswer(call, guidIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}/ids',
-    doc: 'Lists the id that a GUID has in each context.',
+    doc: 'Lists the id of this GUID in each context.',
     right: needs.list,
     answer: listIds
   }

@@ -27,14 +27,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/associations/resources/{namespace}/{name}',
-    doc: 'Gives an empty list, so that serializers name subjects after the topic.',
+    doc: 'Returns an empty list, so that serializers name subjects after the topic.',
     right: needs.nothing,
     answer: () => []
   },
   {
     method: 'GET',
     path: '/v1/metadata/id',
-    doc: 'Gives the id of the cluster.',
+    doc: 'Returns the cluster id.',
     right: needs.nothing,
     answer: ({ request }) => {
       const clusters = {
@@ -47,14 +47,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/v1/metadata/version',
-    doc: 'Gives the version of Gregor.',
+    doc: 'Returns the Gregor version.',
     right: needs.nothing,
     answer: ({ request }) => ({ version: request.node.version, commitId: '' })
   },
   {
     method: 'GET',
     path: '/master_available',
-    doc: 'Tells whether the broker that decides changes can be reached.',
+    doc: "Reports whether the registry's leader, which handles all writes, is reachable.",
     right: needs.nothing,
     answer: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
   }
@@ -63,8 +63,8 @@ export const serviceEndpoints: readonly Endpoint[] = [
 export const changesRoute: Route = {
   method: 'POST',
   path: changesPath,
-  doc: 'Takes a change of the schema registry from another broker.',
-  right: 'that of the change',
+  doc: 'Accepts a schema registry write forwarded by another broker.',
+  right: 'as for the forwarded write',
   access: 'brokers',
   handle: async (request) => {
     const change = (await request.json(2 * BODY_BYTES_MAX)) as Change

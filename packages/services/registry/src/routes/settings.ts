@@ -18,10 +18,10 @@ interface Row {
 }
 
 const rows: readonly Row[] = [
-  { method: 'GET', path: '/config', does: 'Gives the config', right: needs.read, answer: getConfig },
+  { method: 'GET', path: '/config', does: 'Returns the config', right: needs.read, answer: getConfig },
   { method: 'PUT', path: '/config', does: 'Changes the config', right: needs.configure, answer: putConfig },
   { method: 'DELETE', path: '/config', does: 'Resets the config', right: needs.configure, answer: deleteConfig },
-  { method: 'GET', path: '/mode', does: 'Gives the mode', right: needs.read, answer: getMode },
+  { method: 'GET', path: '/mode', does: 'Returns the mode', right: needs.read, answer: getMode },
   { method: 'PUT', path: '/mode', does: 'Sets the mode', right: needs.administer, answer: putMode },
   { method: 'DELETE', path: '/mode', does: 'Resets the mode', right: needs.administer, answer: deleteMode }
 ]
@@ -56,7 +56,7 @@ async function putConfig(call: Call, scope: string): Promise<Fields> {
   // A topic of another registry may have them, so they are read. Nobody should believe that they act here.
   if (config.validateFields === true || config.validateRules === true) {
     throw errors.notPermitted(
-      'This registry checks neither reserved fields nor rules. Leave out validateFields and validateRules.'
+      'This registry checks neither reserved fields nor rules. Omit validateFields and validateRules.'
     )
   }
   await call.change('SetSchemaConfig', { scope, config })

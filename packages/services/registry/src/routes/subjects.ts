@@ -20,7 +20,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/subjects/{subject}',
-    doc: 'Finds the version that has a schema. Takes `normalize`, `deleted` and `format`.',
+    doc: 'Looks up the version under which a schema is registered. Takes `normalize`, `deleted` and `format`.',
     right: needs.read,
     isReadOnly: true,
     answer: lookUp
@@ -35,7 +35,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/{subject}/metadata',
-    doc: 'Gives the latest version whose metadata has each `key` with its `value`.',
+    doc: 'Returns the latest version whose metadata matches every given `key` and `value`.',
     right: needs.read,
     answer: latestWithMetadata
   },
@@ -49,14 +49,14 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/subjects/{subject}/versions',
-    doc: 'Registers a schema and gives its id. Takes `normalize`.',
+    doc: 'Registers a schema and returns its id. Takes `normalize`.',
     right: needs.register,
     answer: register
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}',
-    doc: 'Gives a version, which may be `latest`. Takes `deleted` and `format`.',
+    doc: 'Returns a version, which may be `latest`. Takes `deleted` and `format`.',
     right: needs.read,
     answer: async (call) => versionAnswer(call, await namedVersion(call))
   },
@@ -70,7 +70,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}/schema',
-    doc: 'Gives only the text of a version.',
+    doc: 'Returns only the schema text of a version.',
     right: needs.read,
     answer: async (call) => schemaText(call, await namedVersion(call))
   },

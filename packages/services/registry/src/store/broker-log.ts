@@ -131,7 +131,7 @@ export class BrokerLog implements SchemasLog {
     call: { readonly version: number; readonly request: RequestInput; readonly deadlineMs: number }
   ): Promise<Response> {
     return this.#node.brokers.ask(leader, api, call).catch((cause: unknown) => {
-      throw new Unavailable(`broker ${leader} leads it and does not answer (${asError(cause).message})`, { cause })
+      throw new Unavailable(`its leader, broker ${leader}, does not respond (${asError(cause).message})`, { cause })
     })
   }
 
@@ -154,7 +154,7 @@ export class BrokerLog implements SchemasLog {
         const problem = asError(error).message
         this.#node.logger.warn(
           { offset: batch.baseOffset },
-          `the schema registry skips a batch of ${schemasTopic}: ${problem}`
+          `the schema registry is skipping a batch of ${schemasTopic}: ${problem}`
         )
       }
     }
@@ -171,6 +171,7 @@ function appendError(errorCode: number, problem: string): Error {
   if (errorCode === ErrorCode.MESSAGE_TOO_LARGE || errorCode === ErrorCode.RECORD_LIST_TOO_LARGE) {
     return errors.tooLarge(`The change is too large for topic ${schemasTopic}: ${problem}`)
   }
-  if (!errorInfo(errorCode).retriable) return errors.store(`Topic ${schemasTopic} refused the change: ${problem}`)
-  return errors.timeout(`The change is not confirmed, but may still take effect: ${problem}`)
+  if (!errorInfo(errorCode).retriable)
+    return errors.store(`The write to topic ${schemasTopic} was rejected: ${problem}`)
+  return errors.timeout(`The change was not acknowledged, but may still take effect: ${problem}`)
 }

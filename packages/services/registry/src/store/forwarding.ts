@@ -21,7 +21,7 @@ export async function forward<Name extends ChangeName>(
     .catch((error: unknown) => {
       const problem = asError(error).message
       throw errors.forwarding(
-        `Broker ${leader} leads ${schemasTopic}, and may or may not have made the change: ${problem}`
+        `Broker ${leader}, the leader of ${schemasTopic}, may or may not have applied the change: ${problem}`
       )
     })
   const answer: unknown = JSON.parse(body.toString())

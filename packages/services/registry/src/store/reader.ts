@@ -98,12 +98,15 @@ export class StoreReader {
   async #readMore(term: Term, copy: Copy): Promise<void> {
     const { log, logger } = this.#ports
     const { records, next } = await log.read(term, copy.next, 0)
-    if (next <= copy.next) throw new Unavailable(`its leader sent nothing at offset ${copy.next}`)
+    if (next <= copy.next) throw new Unavailable(`its leader returned no records at offset ${copy.next}`)
     let count = 0
     for (const record of records) {
       const problem = copy.state.apply(record)
       if (problem !== undefined && copy.skipped++ < WARNINGS_MAX) {
-        logger.warn({ offset: record.offset }, `the schema registry skips a record of ${schemasTopic}. ${problem}`)
+        logger.warn(
+          { offset: record.offset },
+          `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
+        )
       }
       // Requests read the current copy meanwhile, and must not see half of a change.
       if (copy !== this.#copy && count++ % RECORDS_PER_TURN === 0) await nextTurn(this.#ports)

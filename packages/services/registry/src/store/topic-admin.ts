@@ -72,14 +72,14 @@ async function requireFree(node: HttpNode): Promise<void> {
   const count = node.metadata.image.topicByName(schemasTopic)?.partitions.length ?? 1
   if (count > 1) {
     throw errors.store(
-      `Topic ${schemasTopic} has ${count} partitions, but a schema registry needs one. Create it anew with one.`
+      `Topic ${schemasTopic} has ${count} partitions, but a schema registry needs exactly one. Recreate it with one partition.`
     )
   }
   const group = await otherRegistry(node)
   if (group === undefined) return
   throw errors.notPermitted(
-    `Another schema registry runs on this cluster (group ${group}), and two would give the same ids. ` +
-      `Send changes to that one, or stop it. If it does not use topic ${schemasTopic}, set ${protection}=true for that topic.`
+    `Another schema registry is running on this cluster (group ${group}), and two registries would assign the same ids. ` +
+      `Send changes to that registry, or stop it. If it does not use topic ${schemasTopic}, set ${protection}=true for that topic.`
   )
 }
 

@@ -19,7 +19,7 @@ const QUEUED_MS_MAX = 15_000
 const DECISIONS_MAX = 5
 
 const busy = (): Error =>
-  errors.timeout('The schema registry is busy with other changes, and has not made this one. Try again.')
+  errors.timeout('The schema registry is busy with other changes and did not apply this one. Try again.')
 
 /**
  * Decides changes at the leader of `_schemas`, one after the other. An id is never given twice, because each decision knows
@@ -71,7 +71,7 @@ export class StoreWriter {
   async #lead(): Promise<Term> {
     const { nodeId } = this.#ports
     const term = await this.#reader.catchUp()
-    if (term?.leader !== nodeId) throw new Unavailable(`broker ${nodeId} does not lead it`)
+    if (term?.leader !== nodeId) throw new Unavailable(`broker ${nodeId} is not its leader`)
     const settled = this.#settled
     if (settled !== undefined && isSameTerm(settled.term, term) && this.#reader.position < settled.end) {
       throw new Unavailable('an open transaction hides its newest records')

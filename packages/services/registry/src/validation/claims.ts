@@ -39,7 +39,7 @@ export function* recordsIn(batch: Buffer): Generator<SkimmedRecord> {
   const reader = new Reader(batch)
   reader.position = BATCH_HEADER_BYTES
   for (let left = recordCountOf(batch); left > 0; left--) yield skimRecord(reader, HEADERS_MAX)
-  if (reader.remaining > 0) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'bytes follow the last record')
+  if (reader.remaining > 0) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'trailing bytes after the last record')
 }
 
 /** Undefined where the field is null: a tombstone has no schema. */

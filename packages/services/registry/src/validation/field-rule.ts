@@ -23,7 +23,7 @@ export async function judgeOf(
   const { topic, field, strategy } = rule
   if (tag === undefined)
     return () =>
-      `it has no schema id, which topic ${topic} demands; write it with a serializer that uses the schema registry`
+      `it has no schema id, which topic ${topic} requires; write it with a serializer that uses the schema registry`
   const { state } = store.reader
   const name = 'id' in tag ? `id ${tag.id}` : `GUID ${tag.guid}`
   const versions = 'id' in tag ? state.withId(defaultContext, tag.id) : state.withGuid(tag.guid)
@@ -42,6 +42,6 @@ export async function judgeOf(
     const record =
       schema.schemaType === 'PROTOBUF' ? facts?.messageNames.get(claim.messageIndexes ?? '') : facts?.recordName
     if (record !== undefined) return problemWith(prefix + record)
-    return `${name} gives it no record name, which confluent.${field}.subject.name.strategy needs`
+    return `${name} does not define a record name, which confluent.${field}.subject.name.strategy requires`
   }
 }

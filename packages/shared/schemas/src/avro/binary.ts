@@ -22,7 +22,7 @@ export class ByteReader {
       zigzag |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asIntN(64, (zigzag >> 1n) ^ -(zigzag & 1n))
     }
-    return misfit('The data has a number of more than 64 bits.')
+    return misfit('The data contains a number longer than 64 bits.')
   }
 
   /** A length, a count or an index. Most fit one byte, which needs no BigInt. */
@@ -39,7 +39,7 @@ export class ByteReader {
   }
 }
 
-const endsEarly = (): never => misfit('The data ends before its schema does.')
+const endsEarly = (): never => misfit('The data is shorter than its schema requires.')
 
 /** Writes the primitives of Avro's binary encoding. */
 export class ByteWriter {

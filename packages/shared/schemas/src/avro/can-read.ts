@@ -53,7 +53,7 @@ class Resolution {
     const results = candidates.map((branch) => this.read(branch, writer, path))
     if (results[0] !== undefined) return results.find((findings) => findings.length === 0) ?? results[0]
     const advice = readerIsNew ? 'Keep that type in the union.' : 'Use a new field for that type.'
-    const text = `At ${path}, ${writerName} may write ${nameOf(writer)}, which the union in ${readerName} lacks. ${advice}`
+    const text = `At ${path}, ${writerName} may write ${nameOf(writer)}, which is missing from the union in ${readerName}. ${advice}`
     return [{ code: 'MISSING_UNION_BRANCH', text }]
   }
 
@@ -61,7 +61,7 @@ class Resolution {
     const { readerName, writerName, readerIsNew } = this.#comparison
     const fact = `At ${path}, ${writerName} writes ${nameOf(writer)}, which ${readerName} cannot read as ${nameOf(reader)}.`
     if (reader.kind !== writer.kind) {
-      return { code: 'TYPE_MISMATCH', text: `${fact} Keep the type, or use a new field for the other one.` }
+      return { code: 'TYPE_MISMATCH', text: `${fact} Keep the type, or use a new field for the new type.` }
     }
     const advice = readerIsNew ? `Keep the name, or add "aliases": ["${nameOf(writer)}"].` : 'Keep the name.'
     return { code: 'NAME_MISMATCH', text: `${fact} ${advice}` }
@@ -100,8 +100,8 @@ class Resolution {
     if (missing.length === 0 || (reader.default !== undefined && known.has(reader.default))) return []
     const advice = readerIsNew
       ? 'Keep all symbols, or give the enum a default.'
-      : 'An enum can gain symbols only after it has a default.'
-    const text = `The enum ${reader.name} in ${readerName} lacks ${listed(missing)}, which ${writerName} may write. ${advice}`
+      : 'Symbols can be added to an enum only if it already has a default.'
+    const text = `The enum ${reader.name} in ${readerName} is missing ${listed(missing)}, which ${writerName} may write. ${advice}`
     return [{ code: 'MISSING_ENUM_SYMBOLS', text }]
   }
 }

@@ -64,7 +64,7 @@ export function decimalBytes(type: DecimalType, json: Json, isStandardJson: bool
   if (bytes !== undefined) return ok(bytes)
   if (isValid)
     return err(
-      `is ${excerpt(json)}, which as the bytes of a decimal means ${amountText(amount)}. Send the amount as a JSON number, without quotes`
+      `is ${excerpt(json)}, which would be read as the bytes of the decimal ${amountText(amount)}. Send the amount as a JSON number, without quotes`
     )
   return err(`must be ${described(type)}${number ? '' : ', without quotes'}, but is ${excerpt(json)}`)
 }
@@ -86,7 +86,7 @@ function looksTyped(text: string, isStandardJson: boolean): boolean {
 
 function described({ precision, scale, size }: DecimalType): string {
   if (scale === undefined) return `a number of at most ${precision} digits`
-  const space = size === undefined ? '' : ` that fits ${size} bytes`
+  const space = size === undefined ? '' : ` that fits in ${size} bytes`
   return `a number with at most ${precision - scale} digits before the point and ${scale} after it${space}`
 }
 

@@ -14,7 +14,7 @@ import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
   const text = new Decoder(input, options).value(type, 0)
-  if (input.left > 0) misfit('The data goes on after its schema ends.')
+  if (input.left > 0) misfit('The data is longer than its schema describes.')
   return text
 }
 
@@ -71,7 +71,9 @@ class Decoder {
 
   #string(): string {
     const bytes = this.#input.bytes()
-    return this.#isExact && !isUtf8(bytes) ? misfit('The data has a string that is not UTF-8.') : bytes.toString()
+    return this.#isExact && !isUtf8(bytes)
+      ? misfit('The data contains a string that is not valid UTF-8.')
+      : bytes.toString()
   }
 
   #binary(type: AvroType, bytes: Buffer): string {
@@ -133,4 +135,5 @@ function mayBeMistaken({ branches }: UnionType, branch: AvroType, text: string):
 }
 
 const choose = <Choice>(choices: readonly Choice[], index: number, type: AvroType): Choice =>
-  choices[index] ?? misfit(`The data has the index ${index} where its ${nameOf(type)} has ${choices.length} choices.`)
+  choices[index] ??
+  misfit(`The data contains the index ${index}, but its ${nameOf(type)} has only ${choices.length} choices.`)

@@ -19,7 +19,7 @@ import { decimalBytes, decimalOf } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
-const TOO_MANY_STEPS = 'The data is too large with its defaults, or fits too many branches of its unions.'
+const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
 /** Why a value does not fit. Unions try their branches, so it is returned, and worded only when it is shown. */
 interface Mismatch {
@@ -104,8 +104,7 @@ class Encoder {
     for (const field of type.fields) {
       const given = json.get(field.name)
       if (given !== undefined) used++
-      else if (field.default === undefined)
-        return { path: [field.name], reason: () => 'is missing, and has no default' }
+      else if (field.default === undefined) return { path: [field.name], reason: () => 'is missing and has no default' }
       const mismatch =
         given === undefined ? this.default(field.type, field.default!, depth) : this.value(field.type, given, depth)
       if (mismatch !== undefined) return below(field.name, mismatch)
@@ -113,7 +112,10 @@ class Encoder {
     if (used === json.size || this.#inDefault) return undefined
     const names = new Set(type.fields.map(({ name }) => name))
     const unknown = [...json.keys()].find((key) => !names.has(key))!
-    return { path: [unknown], reason: () => `is no field of ${type.name}, which has ${listed([...names]) || 'none'}` }
+    return {
+      path: [unknown],
+      reason: () => `is not a field of ${type.name}, which has ${listed([...names]) || 'none'}`
+    }
   }
 
   /** Writes the first branch that fits, and returns it. */
@@ -140,7 +142,9 @@ class Encoder {
     this.output.length = end
     if (rival === undefined) return undefined
     const name = nameOf(chosen)
-    return specific(() => `fits both ${name} and ${nameOf(rival)}. Name its type, as in {"${name}":${excerpt(json)}}`)
+    return specific(
+      () => `matches both ${name} and ${nameOf(rival)}. Specify its type, as in {"${name}":${excerpt(json)}}`
+    )
   }
 
   /** Defaults are part of the schema, and are written as Avro's own libraries write them. */
@@ -164,7 +168,7 @@ class Encoder {
 
 const specific = (reason: () => string): Mismatch => ({ path: [], reason, isSpecific: true })
 
-const notUnicode = specific(() => 'has half of a surrogate pair, which UTF-8 cannot hold. Send the whole character')
+const notUnicode = specific(() => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the whole character')
 
 /** Of the mismatches of several branches, the deepest is most likely that of the branch that was meant. */
 const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (isSpecific ? 1 : 0)

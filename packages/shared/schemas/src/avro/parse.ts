@@ -43,7 +43,7 @@ class Parser {
   type(json: Json, namespace: string): AvroType {
     if (typeof json === 'string') return this.#byName(json, namespace, new Map())
     if (isJsonArray(json)) return union(json.map((branch) => this.type(branch, namespace)))
-    if (!isJsonObject(json)) invalid(`${excerpt(json)} is not a type. Give a name, an object or a union.`)
+    if (!isJsonObject(json)) invalid(`${excerpt(json)} is not a type. Use a name, an object or a union.`)
     const kind = requiredText(json, 'type')
     switch (kind) {
       case 'record':
@@ -103,14 +103,15 @@ class Parser {
   }
 
   #define(type: NamedType): NamedType {
-    if (this.defined.has(type.name)) invalid(`The type ${type.name} is defined twice. Use its name the second time.`)
+    if (this.defined.has(type.name))
+      invalid(`The type ${type.name} is defined twice. Refer to it by name the second time.`)
     this.defined.set(type.name, type)
     return type
   }
 }
 
 function union(branches: readonly AvroType[]): AvroType {
-  if (branches.some(({ kind }) => kind === 'union')) invalid('A union cannot hold another union. Merge the two.')
+  if (branches.some(({ kind }) => kind === 'union')) invalid('A union cannot contain another union. Merge the two.')
   const twice = firstRepeated(branches, nameOf)
   if (twice !== undefined) invalid(`A union has the type ${nameOf(twice)} twice.`)
   return { kind: 'union', branches }

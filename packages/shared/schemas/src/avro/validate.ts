@@ -12,7 +12,8 @@ const ORDERS = ['ascending', 'descending', 'ignore']
 export function validateTypes(types: Iterable<NamedType>): void {
   for (const type of types) {
     for (const part of type.name.split('.')) validateName(part)
-    if (primitives.some((name) => name === type.name)) invalid(`The name ${type.name} belongs to a primitive type.`)
+    if (primitives.some((name) => name === type.name))
+      invalid(`The name ${type.name} is reserved for a primitive type.`)
     if (type.kind === 'enum') validateEnum(type)
     if (type.kind === 'record') for (const field of type.fields) validateField(field, `${type.name}.${field.name}`)
   }
@@ -20,7 +21,7 @@ export function validateTypes(types: Iterable<NamedType>): void {
 
 function validateName(name: string): void {
   if (NAME.test(name)) return
-  invalid(`"${name}" is not a valid name. Use letters, digits and underscores, and do not begin with a digit.`)
+  invalid(`"${name}" is not a valid name. Use letters, digits and underscores, and do not start with a digit.`)
 }
 
 function validateEnum(type: EnumType): void {
@@ -40,5 +41,5 @@ function validateField(field: Field, path: string): void {
     field.type.kind === 'union'
       ? 'the first type of its union. Put the type of the default first'
       : `its type ${nameOf(field.type)}`
-  invalid(`The default ${excerpt(field.default)} of the field ${path} does not fit ${expected}.`)
+  invalid(`The default ${excerpt(field.default)} of the field ${path} does not match ${expected}.`)
 }

@@ -16,7 +16,7 @@ export interface WorkerLimits {
 }
 
 const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other requests. Try again.' }
-const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another one.' }
+const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another broker.' }
 
 /**
  * Does one task at a time in a child process, whose file calls `serveTasks`. A task that needs too much time or memory
@@ -102,7 +102,7 @@ export class BoundedWorker<Task extends Serializable> {
   }
 
   #reasonOfExit(code: number | null, signal: NodeJS.Signals | null): SchemaFault | Error {
-    if (code === 1) return new Error(`${fileURLToPath(this.#entry)} ended with an error`)
+    if (code === 1) return new Error(`${fileURLToPath(this.#entry)} exited with an error`)
     // These reach the worker when they are sent to the broker's whole group of processes.
     if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') return CLOSED
     return tooCostly(`${this.#limits.heapMb} MiB`)
@@ -120,5 +120,5 @@ export class BoundedWorker<Task extends Serializable> {
 
 const tooCostly = (amount: string): SchemaFault => ({
   kind: 'limit',
-  message: `The work needs more than ${amount}. Use a simpler schema or pattern, or less data at once.`
+  message: `The request needs more than ${amount}. Use a simpler schema or pattern, or send less data at a time.`
 })

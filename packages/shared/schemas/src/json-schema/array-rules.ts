@@ -6,10 +6,10 @@ export function readArray(reader: Shape, written: Written, walk: Walk): Finding[
   if (!written.kinds.includes('array')) return []
   const findings = readItems(reader, written, walk)
   if (reader.uniqueItems && !written.shapes.some(({ uniqueItems }) => uniqueItems)) {
-    findings.push(stricter('UNIQUE_ITEMS_ADDED', reader, 'asks for unique items', walk))
+    findings.push(stricter('UNIQUE_ITEMS_ADDED', reader, 'requires unique items', walk))
   }
   if (reader.contains !== undefined && !written.shapes.some((writer) => containsEnough(reader, writer, walk))) {
-    findings.push(stricter('CONTAINS_NARROWED', reader, 'asks for the items of its "contains"', walk))
+    findings.push(stricter('CONTAINS_NARROWED', reader, 'requires items that match its "contains"', walk))
   }
   return findings
 }

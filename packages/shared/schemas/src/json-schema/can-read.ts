@@ -70,7 +70,7 @@ class Inclusion {
       if (findings.length === 0) return []
       if (findings.length < (closest?.length ?? Infinity)) closest = findings
     }
-    const demand = `refuses ${closest === undefined ? 'the' : 'some values of the'} type ${describeKinds(written.kinds)} in all branches`
+    const demand = `rejects ${closest === undefined ? 'the' : 'some values of the'} type ${describeKinds(written.kinds)} in all branches`
     return (
       this.#readEach(reader, casesByValue(written)) ?? [
         stricter('SUM_TYPE_NARROWED', reader, demand, this.walk),

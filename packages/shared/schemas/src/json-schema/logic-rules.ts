@@ -6,7 +6,7 @@ export function readNot(reader: Shape, written: Written, walk: Walk): Finding[] 
   const { not } = reader
   if (not === undefined || excludes(written, not)) return []
   if (written.shapes.some((writer) => writer.not !== undefined && covers(writer.not, not, walk))) return []
-  return [stricter('NOT_TYPE_EXTENDED', reader, 'refuses the values of its "not"', walk)]
+  return [stricter('NOT_TYPE_EXTENDED', reader, 'rejects the values that match its "not"', walk)]
 }
 
 /** Where the writer has the same condition, its branches count too. */
@@ -44,7 +44,7 @@ export function readExclusiveness(reader: Shape, shapes: readonly Shape[], walk:
   const overlaps = branches.some((branch, index) =>
     branches.slice(0, index).some((other) => !excludes(writtenBy(flatten([branch])), other))
   )
-  return overlaps ? [stricter('COMBINED_TYPE_CHANGED', reader, 'refuses values that fit several branches', walk)] : []
+  return overlaps ? [stricter('COMBINED_TYPE_CHANGED', reader, 'rejects values that match several branches', walk)] : []
 }
 
 const covers = (wide: Shape, narrow: Shape, walk: Walk): boolean => walk.read(wide, [narrow]).length === 0

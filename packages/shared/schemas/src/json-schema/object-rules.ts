@@ -47,15 +47,15 @@ function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
 
 function unknownToOpenWriter({ path }: Shape, name: string, { readerName, writerName }: Walk): Finding {
   const text =
-    `At ${path}, ${readerName} has the property "${name}" and ${writerName} lacks it. That model is open, so its data ` +
-    `may hold something else under this name. Use "additionalProperties": false from the first version on, ${OR_LENIENT}`
+    `At ${path}, ${readerName} has the property "${name}" and ${writerName} does not. Its content model is open, so its data ` +
+    `may contain any value under this name. Use "additionalProperties": false starting with the first version, ${OR_LENIENT}`
   return { code: 'PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', text }
 }
 
 function unknownToClosedReader({ path }: Shape, name: string, { readerName, writerName, readerIsNew }: Walk): Finding {
   const text =
-    `At ${path}, ${writerName} has the property "${name}", which ${readerName} refuses because its model is closed ` +
-    `("additionalProperties": false). ${readerIsNew ? 'Keep the property' : 'Use the level BACKWARD'}, ${OR_LENIENT}`
+    `At ${path}, ${writerName} has the property "${name}", which ${readerName} rejects because its content model is closed ` +
+    `("additionalProperties": false). ${readerIsNew ? 'Keep the property' : 'Use the compatibility level BACKWARD'}, ${OR_LENIENT}`
   return { code: 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL', text }
 }
 
@@ -77,7 +77,7 @@ function readUndeclared(reader: Shape, writers: readonly Shape[], walk: Walk): F
     if (findings.length === 0 || !allowsNothing(expected)) return findings
     return walk.policy === 'LENIENT'
       ? []
-      : [stricter('ADDITIONAL_PROPERTIES_REMOVED', reader, 'refuses additional properties', walk)]
+      : [stricter('ADDITIONAL_PROPERTIES_REMOVED', reader, 'rejects additional properties', walk)]
   })
 }
 

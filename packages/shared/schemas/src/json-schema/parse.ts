@@ -19,7 +19,7 @@ const FLAG: Form<boolean> = ['true or false', (json) => typeof json === 'boolean
 const NUMBER: Form<JsonNumber> = ['a number', isNumber]
 const POSITIVE: Form<JsonNumber> = ['a number above 0', (json): json is JsonNumber => isNumber(json) && json.value > 0]
 const COUNT: Form<JsonNumber> = [
-  'a whole number from 0',
+  'a non-negative integer',
   (json): json is JsonNumber => isNumber(json) && Number.isInteger(json.value) && json.value >= 0
 ]
 const ARRAY: Form<readonly Json[]> = ['an array', isJsonArray]
@@ -29,7 +29,7 @@ const NAMES: Form<readonly string[]> = [
   (json): json is string[] => isJsonArray(json) && json.every(isText)
 ]
 const TYPES: Form<string | readonly string[]> = [
-  `one or several of ${kinds.join(', ')}`,
+  `one or more of ${kinds.join(', ')}`,
   (json): json is string | string[] => (isJsonArray(json) ? json.every(isKind) : isKind(json))
 ]
 
@@ -93,8 +93,10 @@ class Parser {
     const target = this.#documents.resolve(ref, json)
     if (target !== undefined) return this.#shape(target)
     if (META_SCHEMA.test(ref)) return undefined
-    const advice = ref.startsWith('#') ? '' : ' Nothing is fetched: register that schema, and name it in "references".'
-    return this.#refuse(`The $ref "${ref}" at ${path} leads nowhere.${advice}`)
+    const advice = ref.startsWith('#')
+      ? ''
+      : ' Remote schemas are not fetched: register that schema and list it in "references".'
+    return this.#refuse(`The $ref "${ref}" at ${path} cannot be resolved.${advice}`)
   }
 
   #fillValues(shape: Shape, json: JsonObject): void {

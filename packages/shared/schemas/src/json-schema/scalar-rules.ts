@@ -34,7 +34,7 @@ export function readKinds(reader: Shape, written: Written, walk: Walk): Finding[
   const code = written.kinds.some((kind) => allowed.includes(kind)) ? 'TYPE_NARROWED' : 'TYPE_CHANGED'
   const text =
     `At ${reader.path}, ${walk.writerName} allows ${describeKinds(written.kinds)}, but ${walk.readerName} allows ` +
-    `${describeKinds(allowed)}. Keep the type, or use a new property for the other one.`
+    `${describeKinds(allowed)}. Keep the type, or use a new property for the new type.`
   return [{ code, text }]
 }
 
@@ -95,14 +95,14 @@ export function readMultiple(reader: Shape, written: Written, walk: Walk): Findi
     written.shapes.some((shape) => shape.multipleOf !== undefined && divides(shape.multipleOf.value))
   return holds
     ? []
-    : [stricter(changeOf('multipleOf', written, 'CHANGED'), reader, `asks for a multiple of ${multipleOf.text}`, walk)]
+    : [stricter(changeOf('multipleOf', written, 'CHANGED'), reader, `requires a multiple of ${multipleOf.text}`, walk)]
 }
 
 export function readPattern(reader: Shape, written: Written, walk: Walk): Finding[] {
   const { pattern } = reader
   if (pattern === undefined || written.shapes.some((shape) => shape.pattern === pattern)) return []
   if (holdsForAll(written, ['string'], (value) => compileRegExp(pattern)?.test(value as string) ?? false)) return []
-  return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `asks for the pattern ${excerpt(pattern)}`, walk)]
+  return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
 /** Whether all written values of these kinds are known, and pass the test. */

@@ -7,7 +7,7 @@ import { allowsNothing } from './written.ts'
 
 const regExp = Object.assign(
   (pattern: string) =>
-    compileRegExp(pattern) ?? invalid(`the pattern ${pattern} is not a regular expression of JavaScript`),
+    compileRegExp(pattern) ?? invalid(`the pattern ${pattern} is not a valid JavaScript regular expression`),
   { code: 'new RegExp' }
 )
 

@@ -81,14 +81,14 @@ class Parser {
       if (code === BACKSLASH) end++
       if (code === BACKSLASH || code < SPACE) plain = false
     }
-    return this.#fail('the closing quote is missing from the string')
+    return this.#fail('unterminated string')
   }
 
   #unescape(literal: string): string {
     try {
       return JSON.parse(literal) as string
     } catch {
-      return this.#fail('a wrong escape or a control character is in the string')
+      return this.#fail('invalid escape sequence or control character in the string')
     }
   }
 

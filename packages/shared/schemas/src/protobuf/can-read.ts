@@ -54,8 +54,8 @@ class Difference {
   #pairMessages(): void {
     const { readerName, writerName, readerIsNew } = this.#comparison
     const advice = readerIsNew
-      ? 'Keep it, because records may hold it.'
-      : 'The level BACKWARD_TRANSITIVE allows new messages.'
+      ? 'Keep it, because existing records may contain it.'
+      : 'The compatibility level BACKWARD_TRANSITIVE allows new messages.'
     for (const { name, message } of allMessages(this.#writer.file)) {
       if (isMapEntry(message)) continue
       const reader = this.#reader.symbols.find(`.${name}`)
@@ -81,13 +81,13 @@ class Difference {
       if (isRequired(field) && !(other && isRequired(other))) {
         this.#refuse(
           'REQUIRED_FIELD_ADDED',
-          `${subject} is required in ${readerName}, but not in ${writerName}. Only optional fields can come and go.`
+          `${subject} is required in ${readerName}, but not in ${writerName}. Only optional fields can be added or removed.`
         )
       }
       if (number !== field.number) {
         this.#warn(
           'FIELD_NUMBER_CHANGED',
-          `${subject} ${this.#differs(`number ${field.number}`, `number ${number}`)}, so its values get lost.`
+          `${subject} ${this.#differs(`number ${field.number}`, `number ${number}`)}, so its values would be lost.`
         )
       }
       if (other === undefined) continue
@@ -98,7 +98,7 @@ class Difference {
     for (const { name } of writer.message.fields.filter((field) => isRequired(field) && !read.has(field.number))) {
       this.#refuse(
         'REQUIRED_FIELD_REMOVED',
-        `The field ${writer.name}.${name} is required in ${writerName}, but ${readerName} lacks it. Only optional fields can come and go.`
+        `The field ${writer.name}.${name} is required in ${writerName}, but missing from ${readerName}. Only optional fields can be added or removed.`
       )
     }
   }
@@ -142,8 +142,13 @@ class Difference {
       const subject = `The oneof ${owner}.${oneof} in ${readerName}`
       const lost = writtenOneofs.get(oneof)?.filter(({ number }) => !read.has(number)) ?? []
       if (lost.length > 0) {
-        const advice = readerIsNew ? 'Keep its fields.' : 'The level BACKWARD_TRANSITIVE allows new fields in a oneof.'
-        this.#refuse('ONEOF_FIELD_REMOVED', `${subject} lacks ${namesOf(lost)}, which ${writerName} may set. ${advice}`)
+        const advice = readerIsNew
+          ? 'Keep its fields.'
+          : 'The compatibility level BACKWARD_TRANSITIVE allows new fields in a oneof.'
+        this.#refuse(
+          'ONEOF_FIELD_REMOVED',
+          `${subject} is missing ${namesOf(lost)}, which ${writerName} may set. ${advice}`
+        )
       }
       const known = fields.flatMap(({ number }) => written.get(number) ?? [])
       if (new Set(known.map((field) => field.oneof ?? field.number)).size > 1) {

@@ -20,7 +20,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
     decode({ bytes, indexes = [0] }, { exact = false }) {
       const name =
         byIndexes.get(indexes.join('.')) ?? misfit(`The schema has no message with the index ${indexes.join('.')}.`)
-      return refusing('payload', `The data does not fit ${name}`, () => {
+      return refusing('payload', `The data does not match ${name}`, () => {
         const type = root.lookupType(`.${name}`)
         const reader = protobufjs.Reader.create(bytes)
         reader.discardUnknown = !exact
@@ -31,7 +31,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
     encode(text, options) {
       const { name, indexes } = findMessage(messages, options.message)
       const json = payloadJson(text)
-      return refusing('payload', `The value does not fit ${name}`, () => {
+      return refusing('payload', `The value does not match ${name}`, () => {
         const type = root.lookupType(`.${name}`)
         return { bytes: new Uint8Array(type.encode(messageFromJson(type, json)).finish()), indexes }
       })

@@ -92,7 +92,7 @@ class Converter {
 
   #any(any: Type, json: JsonObject): object {
     const url = json.get('@type')!
-    if (typeof url !== 'string') return wrong(any, 'given with a string as "@type"', url)
+    if (typeof url !== 'string') return wrong(any, 'an object with a string as "@type"', url)
     const type = any.root.lookupType(url.slice(url.lastIndexOf('/') + 1))
     const members = new Map([...json].filter(([key]) => key !== '@type'))
     const inner = this.message(type, hasOwnForm(type) ? (json.get('value') ?? null) : members)
@@ -185,5 +185,5 @@ function unknownFields(type: Type, json: Json): Buffer {
   }
   return Buffer.concat(message.$unknowns ?? []).equals(bytes)
     ? bytes
-    : wrong(place, 'fields that the schema lacks', json)
+    : wrong(place, 'fields that are not in the schema', json)
 }

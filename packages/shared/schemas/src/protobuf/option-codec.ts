@@ -41,7 +41,7 @@ export class OptionCodec {
 
   decode(owner: OptionOwner, bytes: Uint8Array | undefined): Option[] {
     if (bytes === undefined) return []
-    const found = refusing('schema', 'The descriptor has damaged options', () =>
+    const found = refusing('schema', 'The descriptor has corrupt options', () =>
       this.#decodeMessage(this.#typeOf(owner), bytes)
     )
     return found.map(({ field, extensionName, value }) => ({

@@ -58,9 +58,8 @@ function namesIn(scope: ProtoFile | Message): string[] {
 function faultOfField(field: Field, syntax: string): string | undefined {
   const { number, keyType } = field
   if (!includes([1, FIELD_NUMBER_MAX], number)) return `needs a number from 1 to ${FIELD_NUMBER_MAX}`
-  if (includes(PROTOBUFS_OWN_NUMBERS, number))
-    return 'has a number from 19000 to 19999, which Protobuf keeps for itself'
-  if (field.group !== undefined && syntax !== 'proto2') return 'is a group, which only proto2 has'
+  if (includes(PROTOBUFS_OWN_NUMBERS, number)) return 'has a number from 19000 to 19999, a range that Protobuf reserves'
+  if (field.group !== undefined && syntax !== 'proto2') return 'is a group, which only proto2 supports'
   if (syntax === 'proto3' && optionText(field, 'default') !== undefined)
     return 'has a default, which proto3 does not allow'
   if (keyType === undefined) return undefined
@@ -74,7 +73,7 @@ function faultOfLabel({ label, oneof, keyType }: Field, syntax: string): string 
   if (oneof !== undefined || keyType !== undefined)
     return label && `cannot be ${label}, because it is a map or in a oneof`
   if (syntax === 'proto2')
-    return label ? undefined : 'needs optional, required or repeated, unless the file begins with syntax = "proto3"'
+    return label ? undefined : 'needs optional, required or repeated, unless the file starts with syntax = "proto3"'
   if (isEdition(syntax) && label !== 'repeated')
     return label && `cannot be ${label} in an edition. Use features.field_presence`
   return label === 'required' ? 'cannot be required in proto3' : undefined
@@ -101,10 +100,12 @@ function validateEnum(name: string, type: Enum, syntax: string): void {
   if (first === undefined) invalid(`The enum ${name} needs a value.`)
   if (syntax === 'proto3' && first.number !== 0) invalid(`The first value of the enum ${name} must be 0 in proto3.`)
   const large = type.values.find(({ number }) => !includes([-ENUM_NUMBER_MAX - 1, ENUM_NUMBER_MAX], number))
-  if (large !== undefined) invalid(`The number of ${name}.${large.name} does not fit 32 bits.`)
+  if (large !== undefined) invalid(`The number of ${name}.${large.name} does not fit in 32 bits.`)
   const twice = firstRepeated(type.values, ({ number }) => number)
   if (twice !== undefined && optionText(type, 'allow_alias') !== 'true') {
-    invalid(`The enum ${name} has the number ${twice.number} twice. If that is meant, add: option allow_alias = true;`)
+    invalid(
+      `The enum ${name} has the number ${twice.number} twice. If that is intended, add: option allow_alias = true;`
+    )
   }
   validateReserved(name, type, type.values)
 }

@@ -45,10 +45,10 @@ describe('payloads of Avro', () => {
   })
 
   test.each([
-    ['{}', 'The value at /id is missing, and has no default.'],
+    ['{}', 'The value at /id is missing and has no default.'],
     ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
     ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
-    ['{"id":1,"tag":[]}', 'The value at /tag is no field of Order, which has id, tags.']
+    ['{"id":1,"tag":[]}', 'The value at /tag is not a field of Order, which has id, tags.']
   ])('%s does not fit', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
@@ -58,9 +58,9 @@ describe('payloads of Avro', () => {
   })
 
   test.each<[string, unknown, string]>([
-    ['ends before', '"string"', '0861'],
-    ['goes on after', '"int"', '0000'],
-    ['more than 64 bits', '"long"', 'ff'.repeat(11)],
+    ['shorter than its schema', '"string"', '0861'],
+    ['longer than its schema', '"int"', '0000'],
+    ['longer than 64 bits', '"long"', 'ff'.repeat(11)],
     ['index 2', ['null', 'int'], '04'],
     ['larger than 16 MiB', { type: 'array', items: 'null' }, 'feffffffff0f00'],
     ['nested deeper', record([{ name: 'a', type: 'Order' }]), '']

@@ -48,9 +48,9 @@ describe('Avro schemas', () => {
 
   test.each<[string, object]>([
     ['"a-b" is not a valid name', record([], { namespace: 'a-b' })],
-    ['does not fit its type int', field('int', { default: 2 ** 31 })],
+    ['does not match its type int', field('int', { default: 2 ** 31 })],
     ['Put the type of the default first', field(['string', 'null'], { default: null })],
-    ['does not fit its type Order', field('Order', { default: {} })],
+    ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
   ])('refuses only in a new schema: %s', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)

@@ -177,7 +177,7 @@ describe('a decimal', () => {
 
   test("takes one or two digits as bytes only in Avro's JSON encoding", () => {
     expect(stored(decimal(10, 2), '"2"', true)).toBe('0.50')
-    expect(faultOf(codecFor(decimal(10, 2)).encode('"2"')).message).toContain('means 0.50')
+    expect(faultOf(codecFor(decimal(10, 2)).encode('"2"')).message).toContain('the decimal 0.50')
   })
 
   test.each(['12.345', '100000000', '1e999999999', '1e-999999999'])('refuses %s, which does not fit', (text) => {
@@ -215,9 +215,13 @@ describe('a plain value', () => {
     ['double', '1e999', 'too large for a double'],
     ['float', '1e-60', 'would be rounded to 0'],
     ['int', '1.0000000000000000001', 'must be of type int'],
-    ['string', '"\\ud83d"', 'half of a surrogate pair'],
-    [{ type: 'map', values: 'int' }, '{"\\ud83d":1}', 'half of a surrogate pair'],
-    [[event('Paid'), event('Cancelled')], '{"order":7}', 'fits both Paid and Cancelled. Name its type, as in {"Paid":'],
+    ['string', '"\\ud83d"', 'an unpaired surrogate'],
+    [{ type: 'map', values: 'int' }, '{"\\ud83d":1}', 'an unpaired surrogate'],
+    [
+      [event('Paid'), event('Cancelled')],
+      '{"order":7}',
+      'matches both Paid and Cancelled. Specify its type, as in {"Paid":'
+    ],
     [[event('a.Paid'), event('b.Paid')], '{"Paid":{"order":7}}', 'order']
   ])('of %j refuses %s', (schema, text, reason) => {
     expect(faultOf(codecFor(schema).encode(text)).message).toContain(reason)
@@ -249,6 +253,6 @@ test.each([
 
 test('a string that is not UTF-8 is not read as another string', () => {
   expect(faultOf(codecFor('string').decode({ bytes: Buffer.from('02ff', 'hex') }, exact)).message).toContain(
-    'not UTF-8'
+    'not valid UTF-8'
   )
 })

@@ -46,6 +46,6 @@ describe('a bounded worker', () => {
 
   test('a worker that cannot start is an error, not a fault of the task', async () => {
     worker = new BoundedWorker(new URL('missing.mjs', import.meta.url), generous)
-    await expect(worker.ask('id')).rejects.toThrow('missing.mjs ended with an error')
+    await expect(worker.ask('id')).rejects.toThrow('missing.mjs exited with an error')
   })
 })

@@ -24,12 +24,12 @@ describe('JSON Schemas', () => {
   })
 
   test.each<[string, object]>([
-    ['#/type must be one or several of', { type: 'record' }],
+    ['#/type must be one or more of', { type: 'record' }],
     ['#/properties/a must be an object', { properties: { a: 'string' } }],
     ['#/required must be an array of strings', { required: true }],
-    ['#/$defs/a/minLength must be a whole number', { $defs: { a: { minLength: -1 } } }],
-    ['leads nowhere', { $ref: '#/definitions/a' }],
-    ['Nothing is fetched', { $ref: 'https://a.invalid/a.json' }]
+    ['#/$defs/a/minLength must be a non-negative integer', { $defs: { a: { minLength: -1 } } }],
+    ['cannot be resolved', { $ref: '#/definitions/a' }],
+    ['Remote schemas are not fetched', { $ref: 'https://a.invalid/a.json' }]
   ])('refuses only in a new schema: %s', (reason, schema) => {
     expect(refusalOf(json(schema))).toContain(reason)
     expect(factsOf(json(schema), { stored: true }).text).toBe(JSON.stringify(schema))

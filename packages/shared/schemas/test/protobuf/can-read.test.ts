@@ -59,7 +59,7 @@ describe('compatibility of Protobuf', () => {
 
   test.each([
     ['repeated int32 a = 1;', 'encoded differently'],
-    ['int32 a = 2;', 'values get lost'],
+    ['int32 a = 2;', 'values would be lost'],
     ['int32 c = 1;', 'JSON forms differ']
   ])('%s passes with a warning', (field, warning) => {
     expect(verdictOf(holding(a), holding(field))).toEqual({

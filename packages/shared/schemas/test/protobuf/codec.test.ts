@@ -31,7 +31,7 @@ describe('payloads of Protobuf', () => {
   test('says what does not fit', () => {
     expect(faultOf(codec.encode('{"id":1}')).message).toContain('unknown field: "id"')
     expect(faultOf(codec.encode('{}', { message: 'Sale' })).message).toContain('It has shop.Order, shop.Box')
-    expect(faultOf(codec.decode({ bytes: Uint8Array.of(8) })).message).toContain('does not fit shop.Order')
+    expect(faultOf(codec.decode({ bytes: Uint8Array.of(8) })).message).toContain('does not match shop.Order')
     expect(faultOf(codec.decode({ bytes: Uint8Array.of(), indexes: [2] })).message).toContain(
       'no message with the index 2'
     )

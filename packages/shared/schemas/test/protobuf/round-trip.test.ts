@@ -116,7 +116,7 @@ test.each([
   ['bytes', '"12.34"', 'base64'],
   ['google.protobuf.Struct', '{"id":9007199254740993}', 'would be rounded'],
   ['google.protobuf.Any', '{"@type":"x/N","f":1e300}', 'too large'],
-  ['N', '{"@unknown":"DQAAgD8="}', 'fields that the schema lacks']
+  ['N', '{"@unknown":"DQAAgD8="}', 'fields that are not in the schema']
 ])('a field of type %s refuses %s', (type, value, reason) => {
   expect(faultOf(codecFor(`${type} a = 1;`).encode(`{"a":${value}}`)).message).toContain(reason)
 })

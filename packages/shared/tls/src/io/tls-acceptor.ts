@@ -107,7 +107,10 @@ export class TlsAcceptor {
     if (!socket.authorized)
       return refuse(badCertificate(textOf(socket.authorizationError) ?? '', subjectName(certificate)))
     if (!user.ok)
-      return refuse({ reason: 'no principal', what: `showed a certificate without a user here: ${user.error}` })
+      return refuse({
+        reason: 'no principal',
+        what: `presented a certificate that does not map to a principal: ${user.error}`
+      })
     outcome.secured(socket, user.value)
   }
 

@@ -5,11 +5,7 @@ import { consoleLogger } from './console-logger.ts'
 import { runSeeds } from './seed-pool.ts'
 import { Tally } from './tally.ts'
 
-const usage = `npm run simulate -- --seed N [--log] [--trace]       one seed, told in full
-npm run simulate -- [--first N] --seeds M             seeds N … N + M - 1
-npm run simulate -- [--first N] --minutes M           seeds from N on, for M minutes
-   --jobs N   processes (default 2)    --stop   ends at the first failure
-   --queues   every run has share groups    --tier   every run has a bucket`
+const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run`
 
 /** Between two signs of life of a long range. */
 const SEEDS_PER_WORD = 1_000
@@ -86,7 +82,7 @@ async function many(options: {
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
       console.log(
-        `  again: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${tier ? ' --tier' : ''}`
+        `  to reproduce: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${tier ? ' --tier' : ''}`
       )
     }
   })
@@ -96,7 +92,7 @@ async function many(options: {
 
 function whole(name: string, text: string): number {
   if (/^\d{1,12}$/.test(text)) return Number(text)
-  throw new Error(`--${name} is ${text}: give a whole number`)
+  throw new Error(`--${name} is ${text}: expected a whole number`)
 }
 
 function commit(): string {

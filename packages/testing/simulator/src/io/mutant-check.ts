@@ -15,7 +15,7 @@ export function mutantProblems(mutants: readonly Mutant[]): string[] {
     for (const mutant of mutants) {
       const suite = mutant.outside?.suite
       if (suite !== undefined && !existsSync(join(root, suite))) {
-        problems.push(`the planted bug ${mutant.name} is left to ${suite}, which is not there`)
+        problems.push(`the planted bug ${mutant.name} is assigned to ${suite}, which does not exist`)
       }
       try {
         writeFileSync(join(folder, `${mutant.name}.js`), plant(mutant, files).code)
@@ -40,5 +40,5 @@ function brokenCode(folder: string): string[] {
   )
   const args = ['--config', config, '--disable-nested-config', '--format', 'unix', folder]
   const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin/oxlint'), args, { encoding: 'utf8' })
-  return status === 0 ? [] : [`planted code is wrong:\n${stdout}${stderr}`.replaceAll(`${folder}/`, '')]
+  return status === 0 ? [] : [`planted code does not compile:\n${stdout}${stderr}`.replaceAll(`${folder}/`, '')]
 }

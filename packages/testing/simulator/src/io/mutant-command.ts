@@ -44,7 +44,11 @@ async function main(): Promise<number> {
 function check(mutants: readonly Mutant[]): number {
   const problems = mutantProblems(mutants)
   for (const problem of problems) console.log(`${problem}\n`)
-  console.log(problems.length === 0 ? `All ${mutants.length} planted bugs fit the code.` : 'Not all planted bugs fit.')
+  console.log(
+    problems.length === 0
+      ? `All ${mutants.length} planted bugs match the code.`
+      : 'Some planted bugs do not match the code.'
+  )
   return problems.length === 0 ? 0 : 1
 }
 
@@ -75,6 +79,6 @@ function chosen(names: readonly string[]): readonly Mutant[] {
 function positive(option: string, text: string): number {
   const value = Number(text)
   if (!Number.isInteger(value) || value < 1)
-    throw new Error(`${option} is a whole number above 0, not ${text}; ${usage}`)
+    throw new Error(`${option} must be a positive integer, not ${text}; ${usage}`)
   return value
 }

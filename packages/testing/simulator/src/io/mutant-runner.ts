@@ -90,7 +90,7 @@ export class MutantRunner {
       worker.once('exit', (code) => {
         clearTimeout(timer)
         if (end.kind === 'passed' && code !== 0) {
-          end = { kind: 'failed', seed, invariant: 'crash', message: `the process ended with code ${code}` }
+          end = { kind: 'failed', seed, invariant: 'crash', message: `the process exited with code ${code}` }
         }
         resolve(end)
       })

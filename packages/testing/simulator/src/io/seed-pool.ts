@@ -46,11 +46,11 @@ function ask(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
       const failure = { invariant, message }
       return { seed: task.seed, failure, traceHash: '', simulatedMs: 0, events: 0, faults: {}, counts: {} }
     }
-    const onExit = (code: number | null): void => end(failed('crash', `the worker ended with code ${code}`))
+    const onExit = (code: number | null): void => end(failed('crash', `the worker exited with code ${code}`))
     const timer = setTimeout(() => {
       child.off('exit', onExit)
       child.kill('SIGKILL')
-      end(failed('hang', `no end after ${SEED_MS_MAX / 1_000} s`))
+      end(failed('hang', `did not finish within ${SEED_MS_MAX / 1_000} s`))
     }, SEED_MS_MAX)
     child.once('message', end)
     child.once('exit', onExit)

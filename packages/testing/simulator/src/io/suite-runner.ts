@@ -50,7 +50,7 @@ export class SuiteRunner {
       const failed = results.find(({ status }) => status === 'failed')
       if (failed !== undefined) return failed.fullName
       if (report.numPassedTests > 0) return undefined
-      throw new MutantError(`${order.suite} runs no test: ${report.testResults[0]?.message ?? 'there is no such file'}`)
+      throw new MutantError(`${order.suite} ran no tests: ${report.testResults[0]?.message ?? 'there is no such file'}`)
     } finally {
       await rm(folder, { recursive: true, force: true })
     }
@@ -73,7 +73,7 @@ async function runJest(order: SuiteOrder, folder: string): Promise<JestReport> {
     execFile(process.execPath, nodeArgs, { cwd: root, timeout: SUITE_MS_MAX }, (_error, _stdout, text) => resolve(text))
   })
   const text = await readFile(output, 'utf8').catch(() => undefined)
-  if (text === undefined) throw new MutantError(`${order.suite} did not end: ${stderr.slice(-2_000)}`)
+  if (text === undefined) throw new MutantError(`${order.suite} did not finish: ${stderr.slice(-2_000)}`)
   return JSON.parse(text) as JestReport
 }
 

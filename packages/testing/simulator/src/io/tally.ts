@@ -25,12 +25,14 @@ export class Tally {
   text(wallMs: number, jobs: number): string {
     const ratio = this.#simulatedMs / wallMs
     const lines = [
-      `${this.seeds} seeds, ${this.failures} failed, in ${(wallMs / 1_000).toFixed(1)} s by ${jobs} processes`,
+      `${this.seeds} seeds, ${this.failures} failed, in ${(wallMs / 1_000).toFixed(1)} s with ${jobs} processes`,
       `${(this.#simulatedMs / 3_600_000).toFixed(2)} h simulated (${ratio.toFixed(1)} times real time), ${this.#events} events`
     ]
     for (const [name, { seeds, count }] of [...this.#sums].toSorted(([left], [right]) => (left < right ? -1 : 1))) {
       const perSeed = (count / this.seeds).toFixed(2)
-      lines.push(`  ${name.padEnd(20)} ${String(count).padStart(9)}  ${perSeed.padStart(9)} a seed, in ${seeds} seeds`)
+      lines.push(
+        `  ${name.padEnd(20)} ${String(count).padStart(9)}  ${perSeed.padStart(9)} per seed, in ${seeds} seeds`
+      )
     }
     for (const [invariant, seeds] of this.#failed) lines.push(`${invariant}: seeds ${seeds.slice(0, 20).join(' ')}`)
     return lines.join('\n')

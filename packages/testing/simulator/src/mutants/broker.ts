@@ -7,7 +7,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'produce',
     find: "ports.replicas.append({ acks, timeoutMs, origin: 'client', entries: verified.entries }",
     replace: "ports.replicas.append({ acks: Math.abs(acks), timeoutMs, origin: 'client', entries: verified.entries }",
-    breaks: 'acks=all is taken for acks=1.',
+    breaks: 'acks=all is treated as acks=1.',
     violates: ['P3', 'P4']
   },
   {
@@ -15,7 +15,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'placeOf',
     find: 'entry: entries.length - 1 };',
     replace: 'entry: 0 };',
-    breaks: 'All partitions of a request get the answer of the first.',
+    breaks: "All partitions of a request get the first partition's response.",
     bug: 'B29',
     violates: ['T1', 'P3']
   },
@@ -24,7 +24,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'take',
     find: 'return ProducerId(this.next++);',
     replace: 'return ProducerId(this.next - (this.next++ % 2));',
-    breaks: 'Two producers get one id.',
+    breaks: 'Two producers get the same producer id.',
     violates: ['T1', 'P3']
   },
   {
@@ -32,7 +32,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'coordinatorLog',
     find: 'replicas.append({ acks: -1, timeoutMs',
     replace: 'replicas.append({ acks: 1, timeoutMs',
-    breaks: 'A commit is confirmed when the coordinator’s own broker has it.',
+    breaks: 'An offset commit is acknowledged once only the coordinator’s own broker has it.',
     violates: ['C3']
   },
   {
@@ -40,7 +40,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'topicSettings',
     find: '...resolveTopicConfig(overrides, sources),',
     replace: "...resolveTopicConfig(overrides, sources), 'min.insync.replicas': 1,",
-    breaks: 'min.insync.replicas of a topic is not heeded by its leader.',
+    breaks: "The leader ignores the topic's min.insync.replicas.",
     violates: ['P4', 'P5']
   },
   {
@@ -48,7 +48,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'readFolderIdentities',
     find: 'directoryId: randomUuid(random)',
     replace: "directoryId: (randomUuid(random), 'AAAAAAAAAAAAAAAAAAAAAA')",
-    breaks: 'A new folder has the id of the one that was lost.',
+    breaks: 'A new log directory reuses the id of the lost directory.',
     bug: 'B18',
     violates: ['P3', 'P8']
   },
@@ -57,7 +57,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'imageRecords',
     find: 'if (image.nextProducerId > 0)',
     replace: 'if (image.nextProducerId < 0)',
-    breaks: 'A copy of the metadata does not say which producer ids are taken.',
+    breaks: 'A metadata snapshot omits which producer ids have been allocated.',
     violates: ['T1', 'P3']
   },
   {
@@ -65,7 +65,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'restore',
     find: 'const before = this.#detach();',
     replace: 'const before = this.clone();\n        this.#appliedIndex = 0;',
-    breaks: 'A snapshot is added to the metadata that are there, and does not take their place.',
+    breaks: 'A snapshot is merged into the existing metadata instead of replacing it.',
     violates: ['P2', 'R5']
   },
   {
@@ -73,7 +73,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'applyFencing',
     find: '{ ...registration, fenced, inControlledShutdown }',
     replace: '{ ...registration, fenced: registration.fenced && fenced, inControlledShutdown }',
-    breaks: 'A broker that was unfenced once never counts as fenced.',
+    breaks: 'A broker that was unfenced once is never considered fenced again.',
     violates: ['P9', 'L1']
   }
 ]

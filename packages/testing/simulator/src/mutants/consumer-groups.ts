@@ -7,7 +7,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     in: 'checkCommitOfMember',
     find: 'return ErrorCode.UNSUPPORTED_VERSION;\n    return memberEpoch === ',
     replace: 'return ErrorCode.UNSUPPORTED_VERSION;\n    return memberEpoch <= ',
-    breaks: 'A member commits under an epoch that is over.',
+    breaks: 'A member can commit with a stale epoch.',
     violates: ['C3']
   },
   {
@@ -15,7 +15,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     in: 'nextStep',
     find: '(partition) => !isTaken(topicId, partition)',
     replace: '(partition) => !isTaken(topicId, partition) || true',
-    breaks: 'A member gets partitions that others have not given up yet.',
+    breaks: 'A member is assigned partitions that other members have not released yet.',
     violates: ['C2']
   },
   {
@@ -23,7 +23,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     in: 'fenceMembers',
     find: 'value: { epoch: group.epoch + 1, metadataHash }',
     replace: 'value: { epoch: group.epoch, metadataHash }',
-    breaks: 'When a member leaves, what it had is given to nobody.',
+    breaks: 'When a member leaves, its partitions are not reassigned.',
     violates: ['C5', 'L1']
   },
   {
@@ -31,7 +31,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     in: 'validateMember',
     find: 'return owner === memberId ? ErrorCode.NONE',
     replace: 'return owner !== undefined ? ErrorCode.NONE',
-    breaks: 'The process of a static member that another one has replaced goes on.',
+    breaks: 'A static member that has been replaced is not fenced.',
     violates: ['C4', 'C3']
   }
 ]

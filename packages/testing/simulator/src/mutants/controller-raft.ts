@@ -7,7 +7,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'take',
     find: 'this.#send(ready.messages);',
     replace: 'this.#send([...ready.messages, ...ready.messagesAfterPersist]);',
-    breaks: 'Messages that depend on a write leave before it is durable.',
+    breaks: 'Messages that depend on a write are sent before the write is durable.',
     bug: 'B3',
     violates: ['R1', 'R6', 'R7']
   },
@@ -16,7 +16,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'run',
     find: 'await storage.write(merge(readies));',
     replace: 'storage.write(merge(readies)).catch(() => {});',
-    breaks: 'A write counts as durable when it begins.',
+    breaks: 'A write is considered durable as soon as it starts.',
     bug: 'B3',
     violates: ['R1', 'R6', 'R7']
   },
@@ -25,7 +25,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'merge',
     find: 'hardState: readies.findLast(',
     replace: 'hardState: readies.find(',
-    breaks: 'Of several votes that are written together the first is kept, not the last.',
+    breaks: 'When several votes are written together, the first is kept instead of the last.',
     bug: 'B3',
     violates: ['R1', 'R6']
   },
@@ -34,7 +34,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'merge',
     find: 'sync: readies.some((ready) => ready.mustSync)',
     replace: 'sync: readies[0].mustSync',
-    breaks: 'A write of several steps is synced only when the first of them asks for it.',
+    breaks: 'A multi-step write is synced only if its first step requires a sync.',
     violates: ['R1', 'R6', 'R7']
   },
   {
@@ -43,7 +43,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     find: "if (soft.role !== 'leader' || soft.term !== before.term)\n            this.#deactivate();",
     replace:
       "if (soft.role !== 'leader' || soft.term !== before.term)\n            this.#deactivate();\n        if (soft.role === 'leader' && !this.#active) {\n            this.#active = true;\n            this.#options.listener.onActive();\n        }",
-    breaks: 'A new controller decides before it has applied all that its predecessors committed.',
+    breaks: 'A new controller makes decisions before it has applied everything that its predecessors committed.',
     bug: 'B20',
     violates: ['P1', 'P2', 'P7']
   },
@@ -52,7 +52,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'run',
     find: "(await awaited) !== 'committed'",
     replace: '(await new Promise((resolve) => void scheduler.after(1, resolve))) !== undefined',
-    breaks: 'The controller answers before what it decided is committed.',
+    breaks: 'The controller responds before its decision is committed.',
     violates: ['P3', 'P6']
   },
   {
@@ -60,7 +60,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'propose',
     find: 'core.proposed(firstIndex + offset, chunk, nowMs);',
     replace: 'void chunk;',
-    breaks: 'The controller does not see its own decisions, and decides on an image that is out of date.',
+    breaks: 'The controller does not see its own decisions and works from a stale metadata image.',
     violates: ['P1', 'P7', 'P9']
   }
 ]

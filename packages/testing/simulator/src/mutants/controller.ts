@@ -7,12 +7,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'isEligible',
     find: 'const known = brokerEpoch < 0 || state.image.brokers.get(brokerId)?.epoch === brokerEpoch;',
     replace: 'const known = true;',
-    breaks: 'A replica that restarted since it caught up joins the in-sync replicas.',
+    breaks: 'A replica that has restarted since it caught up joins the ISR.',
     bug: 'B21',
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader refuses such a replica itself, but for the moment in which it asks.'
+      why: 'The leader rejects such a replica itself, unless the restart happens while its request is in flight.'
     }
   },
   {
@@ -20,12 +20,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'withdrawReplica',
     find: 'const wish = { isr, wiped: brokerId, newEpoch: true };',
     replace: 'const wish = { isr, newEpoch: true };',
-    breaks: 'A damaged replica stays eligible to lead while its log is emptied.',
+    breaks: 'A damaged replica stays eligible for leadership while its log is emptied.',
     bug: 'B22',
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A broker that was down is seldom eligible still: those that are left are enough.'
+      why: 'A broker that was down is rarely still eligible, because enough other replicas remain in sync.'
     }
   },
   {
@@ -34,11 +34,11 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'const wish = { isr, wiped: brokerId, newEpoch: true };',
     replace: 'const wish = { isr, wiped: brokerId };',
     breaks:
-      'A leader that has not heard of it may count a damaged replica in again, by what it had before it was emptied.',
+      'A leader that is unaware of the damage may add the replica back to the ISR, based on its offset before it was emptied.',
     violates: ['P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'It takes a leader that asks for that follower in the moment in which it withdraws.'
+      why: 'The leader must request adding the follower at the moment the follower withdraws.'
     }
   },
   {
@@ -46,11 +46,11 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'isEligible',
     find: 'return known && canLead(state, brokerId);',
     replace: 'return known;',
-    breaks: 'A fenced broker joins the in-sync replicas.',
+    breaks: 'A fenced broker joins the ISR.',
     violates: ['P9'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A fenced broker that follows joins only in the moment in which its session is over and its stream is not.'
+      why: 'A fenced follower can join only while its session has expired and its replication stream is still open.'
     }
   },
   {
@@ -58,12 +58,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'changeProblem',
     find: 'if (partitionEpoch < partition.partitionEpoch)',
     replace: 'if (partitionEpoch < 0)',
-    breaks: 'In-sync replicas that a leader decided on an older state replace newer ones.',
+    breaks: 'An ISR change based on stale partition state overwrites a newer ISR.',
     bug: 'B21',
     violates: ['P3', 'P6', 'P9'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A leader asks for one change at a time, and the next one on what it knows by then.'
+      why: 'A leader requests one change at a time and bases the next request on the latest state.'
     }
   },
   {
@@ -71,7 +71,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'fence',
     find: 'return [...withdraw(state, broker.id), fencingRecord(broker, { fenced: true })];',
     replace: 'return [fencingRecord(broker, { fenced: true })];',
-    breaks: 'A fenced broker stays leader and in sync.',
+    breaks: 'A fenced broker remains leader and stays in the ISR.',
     violates: ['P9', 'L1']
   },
   {
@@ -79,7 +79,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'changePartition',
     find: 'LeaderEpoch(partition.leaderEpoch + (leader === partition.leader && !newEpoch ? 0 : 1))',
     replace: 'LeaderEpoch(partition.leaderEpoch)',
-    breaks: 'A new leader leads in the epoch of the one before.',
+    breaks: "A new leader reuses the previous leader's epoch.",
     bug: 'B1',
     violates: ['P1']
   },
@@ -88,7 +88,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'changePartition',
     find: 'PartitionEpoch(partition.partitionEpoch + 1)',
     replace: 'PartitionEpoch(partition.partitionEpoch)',
-    breaks: 'Changes of the in-sync replicas do not get an epoch of their own.',
+    breaks: 'ISR changes do not increment the partition epoch.',
     violates: ['P1', 'P6']
   },
   {
@@ -96,7 +96,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'elect',
     find: 'const anyone = rules.unclean ? (first(lastKnownElr) ?? first(replicas)) : undefined;',
     replace: 'const anyone = first(lastKnownElr) ?? first(replicas);',
-    breaks: 'A replica that may lack acknowledged records leads without unclean elections being allowed.',
+    breaks: 'A replica that may be missing acknowledged records is elected although unclean elections are disabled.',
     bug: 'B18',
     violates: ['P3', 'P7']
   },
@@ -105,7 +105,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'elect',
     find: ': first(isr);',
     replace: ': first(replicas);',
-    breaks: 'The first live replica leads, in sync or not.',
+    breaks: 'The first live replica is elected, whether or not it is in sync.',
     violates: ['P3', 'P7']
   },
   {
@@ -113,7 +113,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'canLead',
     find: 'registration !== undefined && !registration.fenced && ',
     replace: 'registration !== undefined && ',
-    breaks: 'A fenced broker may lead.',
+    breaks: 'A fenced broker can be elected leader.',
     violates: ['P9', 'L1']
   },
   {
@@ -121,12 +121,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'distrust',
     find: "const wiped = known !== undefined && (known.storageId ?? '') !== '' && known.storageId !== storageId;",
     replace: 'const wiped = false;',
-    breaks: 'A broker that comes back with an empty disk stays in sync and eligible.',
+    breaks: 'A broker that returns with an empty disk stays in sync and eligible.',
     bug: 'B18',
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/failover.test.ts',
-      why: 'A broker whose disk is lost has left the in-sync replicas before it registers again, unless fewer than min.insync.replicas stay: few draws have that.'
+      why: 'A broker that loses its disk leaves the ISR before it registers again, unless fewer than min.insync.replicas would remain, which few seeds produce.'
     }
   },
   {
@@ -134,12 +134,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'nextMembership',
     find: 'const trusted = (broker) => broker !== wish.untrusted && broker !== wish.wiped;',
     replace: 'const trusted = (broker) => broker !== wish.untrusted;',
-    breaks: 'A broker whose disk was emptied stays eligible to lead.',
+    breaks: 'A broker whose disk was emptied stays eligible for leadership.',
     bug: 'B18',
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/failover.test.ts',
-      why: 'A broker whose disk is lost has left the in-sync replicas before it registers again, unless fewer than min.insync.replicas stay: few draws have that.'
+      why: 'A broker that loses its disk leaves the ISR before it registers again, unless fewer than min.insync.replicas would remain, which few seeds produce.'
     }
   },
   {
@@ -147,7 +147,8 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'nextMembership',
     find: 'if (isr.length >= rules.minIsr)',
     replace: 'if (isr.length > rules.minIsr)',
-    breaks: 'Replicas that left stay eligible while enough are in sync, and so lack what is committed since.',
+    breaks:
+      'Replicas that left the ISR stay eligible although enough replicas are in sync, so they miss later commits.',
     violates: ['P7', 'P9']
   },
   {
@@ -155,7 +156,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'registerBroker',
     find: 'const epoch = BrokerEpoch(context.index);',
     replace: 'const epoch = known?.epoch ?? BrokerEpoch(context.index);',
-    breaks: 'A new process of a broker has the epoch of the one before.',
+    breaks: 'A restarted broker keeps its previous broker epoch.',
     bug: 'B1',
     violates: ['P1', 'P8']
   },

@@ -7,7 +7,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'appendOffsets',
     find: 'withError(response, offsetAppendError(errorCode))',
     replace: 'errorCode > 0 ? response : withError(response, offsetAppendError(errorCode))',
-    breaks: 'A commit is confirmed although the log refused it.',
+    breaks: 'An offset commit is acknowledged although the log rejected it.',
     violates: ['C3']
   },
   {
@@ -15,7 +15,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'validateCommit',
     find: 'if (!isPresentGeneration(group, memberId, generation))',
     replace: 'if (generation > group.generation)',
-    breaks: 'A member of an earlier generation commits.',
+    breaks: 'A member of an earlier generation can commit offsets.',
     violates: ['C3']
   },
   {
@@ -23,11 +23,11 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'fetchOffsets',
     find: 'turn.state.offsets.committed({',
     replace: 'turn.state.offsets.get({',
-    breaks: 'OffsetFetch answers what may yet be taken back.',
+    breaks: 'OffsetFetch returns offsets that are not yet replicated and may be rolled back.',
     violates: ['C3'],
     outside: {
       suite: 'packages/broker/coordinator/test/group/offsets.test.ts',
-      why: 'It takes a reader within the milliseconds in which a commit is under way, and the loss of that commit.'
+      why: 'A client must read during the few milliseconds that a commit is in progress, and that commit must then be lost.'
     }
   },
   {
@@ -36,7 +36,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     find: "if (this.currentState === 'loading')\n                recordCount += this.replay(records);",
     replace:
       "if (this.currentState === 'loading' && recordCount === 0)\n                recordCount += this.replay(records.subarray(0, records.length >> 1));",
-    breaks: 'A coordinator loads the first half of its partition.',
+    breaks: 'A coordinator loads only the first half of its partition.',
     violates: ['C3', 'C1']
   },
   {
@@ -44,7 +44,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'currentState',
     find: "currentState = 'loading'",
     replace: "currentState = 'active'",
-    breaks: 'A coordinator answers before it has loaded.',
+    breaks: 'A coordinator responds before it has finished loading.',
     violates: ['C3', 'C1']
   },
   {
@@ -52,7 +52,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'getOrCreateGroup',
     find: '(metadata.get(groupId) ?? metadata.committed(groupId))?.generation ?? 0',
     replace: 'metadata.has(groupId) ? 0 : 0',
-    breaks: 'A group that was empty begins at generation 1 again.',
+    breaks: 'A group that was empty restarts at generation 1.',
     violates: ['C1']
   },
   {
@@ -60,7 +60,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'nextGeneration',
     find: 'group.generation === GENERATION_MAX ? 1 : group.generation + 1',
     replace: 'Math.min(Math.max(group.generation, 1), GENERATION_MAX)',
-    breaks: 'A rebalance does not begin a new generation.',
+    breaks: 'A rebalance does not start a new generation.',
     violates: ['C1', 'C2']
   },
   {
@@ -69,11 +69,11 @@ export const coordinatorMutants: readonly Mutant[] = [
     find: 'if (group.leaderId === member.memberId)\n        storeAssignment(turn, group, request);',
     replace:
       'if (group.leaderId === member.memberId) {\n        storeAssignment(turn, group, request);\n        applyAssignment(turn, group, new Map(request.assignments.map((each) => [each.memberId, each.assignment])));\n    }',
-    breaks: 'Members are told of an assignment that a failover forgets.',
+    breaks: 'Members receive an assignment that is then lost in a failover.',
     violates: ['C2'],
     outside: {
       suite: 'packages/broker/coordinator/test/group/rebalance.test.ts',
-      why: 'It takes a failover between an assignment and its record, and members that go on with both.'
+      why: 'A failover must happen before the assignment is stored, and members must keep using both assignments.'
     }
   }
 ]

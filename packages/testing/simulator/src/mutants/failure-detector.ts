@@ -7,7 +7,7 @@ export const failureDetectorMutants: readonly Mutant[] = [
     in: 'slowness',
     find: 'return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX);',
     replace: 'return 1;',
-    breaks: 'A broker whose signs of life come late is taken for a dead one.',
+    breaks: 'A broker whose heartbeats arrive late is considered dead.',
     violates: ['E1']
   }
 ]

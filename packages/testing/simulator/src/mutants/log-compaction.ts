@@ -7,11 +7,11 @@ export const logCompactionMutants: readonly Mutant[] = [
     in: 'isKept',
     find: 'offset < newestOffset',
     replace: 'offset <= newestOffset',
-    breaks: 'Compaction removes the newest record of a key too.',
+    breaks: 'Compaction also removes the newest record of a key.',
     violates: ['P15', 'C3'],
     outside: {
       suite: 'packages/broker/log/test/compaction.test.ts',
-      why: 'A run of some seconds seldom compacts, and seldom loads what it has compacted.'
+      why: 'A run of a few seconds rarely compacts, and rarely loads a compacted log.'
     }
   },
   {
@@ -19,11 +19,11 @@ export const logCompactionMutants: readonly Mutant[] = [
     in: 'finish',
     find: 'await this.#file.sync();',
     replace: '',
-    breaks: 'A compacted file takes its place before its content is durable.',
+    breaks: 'A compacted file replaces the original before its content is durable.',
     violates: ['P15', 'C3', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/compaction.test.ts',
-      why: 'A run of some seconds seldom compacts, and seldom loses power at that moment.'
+      why: 'A run of a few seconds rarely compacts, and rarely loses power at that moment.'
     }
   }
 ]

@@ -7,7 +7,7 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'fileFor',
     find: "await fileSystem.open(path, 'durable')",
     replace: "await fileSystem.open(path, 'create')",
-    breaks: 'What goes into the journal counts as flushed before it is durable.',
+    breaks: 'Data written to the journal is considered flushed before it is durable.',
     violates: ['P3', 'P5', 'P7', 'S1']
   },
   {
@@ -15,7 +15,7 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'commit',
     find: 'if (isNew)\n            await this.#options.fileSystem.syncFolder(this.#options.folder);',
     replace: '',
-    breaks: 'A new file of the journal may be gone, with its name, after a power cut.',
+    breaks: 'The directory entry of a new journal file can be lost in a power failure.',
     violates: ['P3', 'P5', 'P7', 'S1']
   },
   {
@@ -23,7 +23,7 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'lockAndRead',
     find: 'await replayJournal(services, { path, partitions: unopened });',
     replace: 'await removeJournal(fileSystem, path);',
-    breaks: 'A start after a crash throws the journal away.',
+    breaks: 'Crash recovery discards the journal.',
     violates: ['P3', 'P5', 'P7', 'S1']
   },
   {
@@ -31,11 +31,11 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'forgetJournaled',
     find: 'return this.#host.journal.forget({ name: basename(folder), topicId: identity.topicId });',
     replace: 'return Promise.resolve(void [basename(folder), identity]);',
-    breaks: 'A start after a crash puts back what was truncated, over what took its place.',
+    breaks: 'Crash recovery restores truncated records over the records that replaced them.',
     violates: ['P10', 'P12', 'P3', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/power-cuts/removals.test.ts',
-      why: 'A run of some seconds seldom truncates a log of which the journal has something, and crashes before its file goes.'
+      why: 'A run of a few seconds rarely truncates a log with data in the journal and then crashes before the journal file is deleted.'
     }
   },
   {
@@ -43,7 +43,7 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'settle',
     find: 'settled = (await settle(name)) && settled;',
     replace: 'settled = Boolean(name) && settled;',
-    breaks: 'A full file of the journal goes before the logs have durably what it has.',
+    breaks: 'A full journal file is deleted before its data is durable in the logs.',
     violates: ['P3', 'P5', 'P7', 'S1']
   },
   {
@@ -51,11 +51,11 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'block',
     find: 'await file.sync();',
     replace: '',
-    breaks: 'A start removes the journal before what it copied to the logs is durable.',
+    breaks: 'Recovery deletes the journal before the data copied to the logs is durable.',
     violates: ['P3', 'P5', 'P7', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/power-cuts/recovery.test.ts',
-      why: 'The recovery that follows syncs the same files at once: only a second power cut between the two shows it.'
+      why: 'Log recovery syncs the same files immediately afterwards, so only a second power failure in between exposes the bug.'
     }
   }
 ]

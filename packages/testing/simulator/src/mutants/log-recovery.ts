@@ -7,7 +7,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'load',
     find: 'clean: this.cleanEpoch !== undefined || !known',
     replace: 'clean: true',
-    breaks: 'After a crash the log is taken as it is.',
+    breaks: 'The log is not validated after a crash.',
     violates: ['P3', 'S1']
   },
   {
@@ -15,7 +15,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'cut',
     find: 'file.truncate(check.position)',
     replace: 'file.truncate(0 * check.position)',
-    breaks: 'Where a torn tail is to be cut, all of its segment is.',
+    breaks: 'Recovery discards the whole segment instead of only its torn tail.',
     violates: ['P3', 'S1', 'L1']
   },
   {
@@ -23,12 +23,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'isGood',
     find: 'hasValidCrc(buffer, at) &&',
     replace: '',
-    breaks: 'A batch of which sectors were lost counts as good.',
+    breaks: 'A batch with lost sectors is considered valid.',
     bug: 'B22',
     violates: ['P10', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/recovery.test.ts',
-      why: 'Batches are smaller than a sector: a header seldom outlives its records.'
+      why: 'Batches are smaller than a sector, so a header rarely survives without its records.'
     }
   },
   {
@@ -36,12 +36,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'checkSegment',
     find: 'if (isOneBitOff(bad, gaps ? undefined : nextOffset))',
     replace: 'if (isOneBitOff(bad, gaps ? undefined : nextOffset) && bad.length > segment.sizeBytes)',
-    breaks: 'A last batch with a flipped bit is cut off like a torn one.',
+    breaks: 'A final batch with a flipped bit is truncated as if it were torn.',
     bug: 'B22',
     violates: ['P3', 'P6'],
     outside: {
       suite: 'packages/broker/log/test/recovery.test.ts',
-      why: 'The bit must be flipped in the last batch of a log whose replica still counts.'
+      why: 'The bit must be flipped in the last batch of a replica that is still in sync or eligible.'
     }
   },
   {
@@ -49,12 +49,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'checkPiece',
     find: 'if (!hasValidCrc(piece, at))',
     replace: 'if (!hasValidCrc(piece, at) && place.endBytes < 0)',
-    breaks: 'The scrub looks at headers only.',
+    breaks: 'The scrubber checks only batch headers.',
     bug: 'B22',
     violates: ['P10', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/scrub.test.ts',
-      why: 'In runs so short a start after a crash looks at nearly everything, and the scrub finds little.'
+      why: 'Runs are so short that crash recovery checks nearly all data, which leaves little for the scrubber to find.'
     }
   },
   {
@@ -62,12 +62,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'checkCrcs',
     find: 'if (!hasValidCrc(records, at))',
     replace: 'if (records.length === 0)',
-    breaks: 'Reads for followers copy damaged records.',
+    breaks: 'Damaged records are replicated to followers.',
     bug: 'B22',
     violates: ['P10', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/scrub.test.ts',
-      why: 'In runs so short a follower seldom needs what was damaged.'
+      why: 'Runs are so short that a follower rarely needs the damaged records.'
     }
   },
   {
@@ -75,12 +75,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'findDamaged',
     find: 'if (!hasValidCrc(batches, at))',
     replace: 'if (batches.length === 0)',
-    breaks: 'Compaction copies damaged records, with a checksum that says that they are good.',
+    breaks: 'Compaction copies damaged records and gives them a valid checksum.',
     bug: 'B22',
     violates: ['P10', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/scrub.test.ts',
-      why: 'Runs are too short for compaction to come to what was damaged.'
+      why: 'Runs are too short for compaction to reach the damaged records.'
     }
   },
   {
@@ -88,7 +88,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'recoveryPoint',
     find: 'return this.#state.syncedOffset;',
     replace: 'return this.#state.syncedOffset + 1;',
-    breaks: 'The recovery point is one ahead of what is durable.',
+    breaks: 'The recovery point is one offset past the durable data.',
     violates: ['P3', 'S1', 'L1']
   },
   {
@@ -96,11 +96,11 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'takeCleanMarker',
     find: 'await fileSystem.remove(path);\n    await fileSystem.syncFolder(folder);',
     replace: '',
-    breaks: 'The marker of a clean shutdown stays, and vouches for the next crash too.',
+    breaks: 'The clean shutdown marker is not removed, so the next crash looks like a clean shutdown.',
     violates: ['P3', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/crash.test.ts',
-      why: 'It takes a clean stop, a power cut that tears a log at its next life, and another start.'
+      why: 'This requires a clean shutdown, a restart, a power failure that tears a log, and another restart.'
     }
   },
   {
@@ -108,11 +108,11 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'refuseOffline',
     find: 'if (failure !== undefined)\n            throw failure;',
     replace: '',
-    breaks: 'A log dir whose disk failed is written to as soon as the disk takes it.',
+    breaks: 'A log directory whose disk failed is written to again as soon as the disk accepts writes.',
     violates: ['P3'],
     outside: {
       suite: 'packages/broker/log/test/log-dirs.test.ts',
-      why: 'All its logs have failed with it: only checkpoints and markers would be written.'
+      why: 'All logs in the directory have failed with it, so only checkpoints and markers would be written.'
     }
   },
   {
@@ -120,7 +120,8 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'holdsAllOf',
     find: 'known?.epoch === lastEpoch && known.endOffset >= logEndOffset',
     replace: 'true',
-    breaks: 'When a log dir is back, the old copy of a log takes the place of the one that began anew meanwhile.',
+    breaks:
+      'When a log directory comes back online, its stale copy of a log replaces the log that was recreated in the meantime.',
     violates: ['P3']
   },
   {
@@ -128,11 +129,12 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'refuseDoubtful',
     find: 'places.some(({ path }) => !this.#history.missed(path))',
     replace: 'places.length > 0',
-    breaks: 'A log dir that was offline is trusted while a newer copy may be in another that is offline now.',
+    breaks:
+      'A log directory that was offline is trusted although a newer copy may be in another directory that is now offline.',
     violates: ['P3'],
     outside: {
       suite: 'packages/broker/log/test/log-dirs.test.ts',
-      why: 'Only one log dir of a node fails.'
+      why: 'The simulator fails only one log directory per node.'
     }
   },
   {
@@ -140,7 +142,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'assemble',
     find: 'Math.min(Math.max(options.highWatermark ?? 0, logStartOffset), logEndOffset)',
     replace: 'logEndOffset',
-    breaks: 'After a start all that the log holds counts as committed.',
+    breaks: 'After a restart, the entire log is considered committed.',
     violates: ['P12', 'P13']
   },
   {
@@ -148,7 +150,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'appendBatch',
     find: 'trackProducer(state.producers, source, header);',
     replace: 'undefined;',
-    breaks: 'Batches that come again are appended again.',
+    breaks: 'Retried batches are appended twice.',
     bug: 'B23',
     violates: ['T1', 'P3']
   },
@@ -157,7 +159,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'loadLog',
     find: 'state.producers = await loadProducersAndAborted(state, services, snapshots);',
     replace: 'state.producers = new ProducerStateManager();',
-    breaks: 'A start forgets the producers: what was acknowledged before it is appended again.',
+    breaks: 'Producer state is lost on restart, so batches acknowledged before the restart are appended again.',
     bug: 'B23',
     violates: ['T1']
   },
@@ -166,7 +168,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'truncateLog',
     find: 'state.producers = await loadProducers(state, services, snapshots);',
     replace: '',
-    breaks: 'A producer’s batch that was truncated still counts as there, and is acknowledged when it comes again.',
+    breaks: 'A truncated batch stays in the producer state, so its retry is acknowledged without being appended.',
     bug: 'B31',
     violates: ['P3', 'T1']
   },
@@ -175,7 +177,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'REMEMBERED_BATCHES',
     find: 'REMEMBERED_BATCHES = 5',
     replace: 'REMEMBERED_BATCHES = 1',
-    breaks: 'Of the batches in flight only the last is recognised when it comes again.',
+    breaks: 'Only the last in-flight batch is recognized as a duplicate when it is retried.',
     bug: 'B23',
     violates: ['T1', 'L1']
   },
@@ -184,7 +186,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'checkSequence',
     find: 'if (batch.baseSequence === (last + 1) % SEQUENCE_MODULUS)',
     replace: 'if (batch.baseSequence !== last)',
-    breaks: 'A batch is appended although the one before it never came.',
+    breaks: 'A batch is appended although the previous batch never arrived.',
     bug: 'B23',
     violates: ['T1']
   },
@@ -193,7 +195,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'firstOutcome',
     find: 'const baseOffset = Offset(lastOffset - offsetDelta);',
     replace: 'const baseOffset = Offset(lastOffset + offsetDelta);',
-    breaks: 'The answer to a batch that came again names another offset than the batch has.',
+    breaks: 'The response to a duplicate batch reports the wrong offset.',
     bug: 'B26',
     violates: ['T1', 'P3']
   },
@@ -202,7 +204,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'checkBatch',
     find: 'if (repeated !== undefined)',
     replace: 'if (repeated === entry)',
-    breaks: 'A batch that comes again is answered as out of order.',
+    breaks: 'A duplicate batch is rejected as out of order.',
     bug: 'B23',
     violates: ['T1', 'L1']
   }

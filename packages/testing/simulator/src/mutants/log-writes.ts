@@ -7,7 +7,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'writeSegment',
     find: 'if (sync)\n            await syncSegment(file, segment);',
     replace: '',
-    breaks: 'What is acknowledged is written, and not synced.',
+    breaks: 'Acknowledged records are written but not synced.',
     bug: 'B19',
     violates: ['P3', 'S1']
   },
@@ -16,7 +16,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'flushActive',
     find: '(options.sync || flushBeforeAck || mark !== undefined)',
     replace: '(options.sync || mark !== undefined)',
-    breaks: 'flush.before.ack is not heeded.',
+    breaks: 'flush.before.ack is ignored.',
     bug: 'B19',
     violates: ['P3', 'S1']
   },
@@ -25,7 +25,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'flushActive',
     find: 'advance(state, nextOffset, sync);',
     replace: 'advance(state, state.logEndOffset, sync);',
-    breaks: 'What was appended while a flush was under way counts as flushed by it.',
+    breaks: 'Records appended during a flush are considered flushed by it.',
     bug: 'B19',
     violates: ['P3', 'S1']
   },
@@ -34,7 +34,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'writeSegment',
     find: 'await services.fileSystem.syncFolder(state.folder);\n        segment.nameDurable = true;',
     replace: 'segment.nameDurable = true;',
-    breaks: 'The folder of a new segment is not synced: a power cut takes the file.',
+    breaks: 'The directory of a new segment is not synced, so a power failure loses the file.',
     violates: ['P3', 'S1']
   },
   {
@@ -42,7 +42,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'completeSegment',
     find: 'await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true });',
     replace: 'await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: false });',
-    breaks: 'A segment that was closed counts as durable without a sync.',
+    breaks: 'A closed segment is considered durable without a sync.',
     violates: ['P3', 'S1']
   },
   {
@@ -50,11 +50,11 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'syncSegment',
     find: 'throw error;',
     replace: 'return;',
-    breaks: 'A sync that failed counts as done.',
+    breaks: 'A failed sync is treated as successful.',
     violates: ['P3', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/flush.test.ts',
-      why: 'The simulated disk keeps what a failed sync left behind, and the next sync makes it durable.'
+      why: 'The simulated disk keeps the data of a failed sync, and the next sync makes it durable.'
     }
   },
   {
@@ -62,7 +62,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'takeBatches',
     find: 'const ended = countWhile(slab.nextOffsets, (next) => next <= wanted.upTo);',
     replace: 'const ended = slab.nextOffsets.length;',
-    breaks: 'Reads from memory go beyond the high watermark.',
+    breaks: 'Reads from memory return records past the high watermark.',
     violates: ['P13']
   },
   {
@@ -70,7 +70,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'cutMemory',
     find: 'state.tail.clear();',
     replace: '',
-    breaks: 'Batches that were truncated are still served from memory.',
+    breaks: 'Truncated batches are still served from memory.',
     violates: ['P10', 'P13']
   },
   {
@@ -78,7 +78,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'truncateLog',
     find: 'if (state.epochs.truncateFromEnd(offset))',
     replace: 'if (offset < 0)',
-    breaks: 'A truncation at the end of the log leaves the leaderships that appended nothing.',
+    breaks: 'Truncating at the log end offset keeps leader epochs that appended no records.',
     bug: 'B13',
     violates: ['L1', 'P11']
   },
@@ -87,7 +87,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'endOffsetForEpoch',
     find: 'if (entry.epoch > epoch)',
     replace: 'if (entry.epoch >= epoch)',
-    breaks: 'The end of an epoch is looked up as that of the one before.',
+    breaks: "Looking up the end offset of an epoch returns the previous epoch's end offset.",
     bug: 'B14',
     violates: ['P11', 'L1']
   }

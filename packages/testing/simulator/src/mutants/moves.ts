@@ -7,7 +7,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'mayComplete',
     find: 'if (!needed.every((broker) => isr.includes(broker)))\n        return false;',
     replace: '',
-    breaks: 'A move ends before the new replicas are in sync.',
+    breaks: 'A reassignment completes before the new replicas are in sync.',
     violates: ['P16', 'P3']
   },
   {
@@ -15,11 +15,11 @@ export const moveMutants: readonly Mutant[] = [
     in: 'mayComplete',
     find: 'Math.max(1, Math.min(rules.minIsr, target.length))',
     replace: '1',
-    breaks: 'A move ends with fewer in sync than writes need.',
+    breaks: 'A reassignment completes with fewer in-sync replicas than writes require.',
     violates: ['P16'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
-      why: 'It takes a move to a new broker while most of those that stay are down.'
+      why: 'This requires a reassignment to a new broker while most of the remaining replicas are down.'
     }
   },
   {
@@ -27,7 +27,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'movePartition',
     find: 'move.isr.filter((broker) => replicas.includes(broker))',
     replace: 'move.isr',
-    breaks: 'A broker stays in sync after it has lost its replica.',
+    breaks: 'A broker stays in the ISR after its replica has been removed.',
     violates: ['P9']
   },
   {
@@ -35,7 +35,8 @@ export const moveMutants: readonly Mutant[] = [
     in: 'movePartition',
     find: 'partition.replicas.some((broker) => !replicas.includes(broker))',
     replace: 'false',
-    breaks: 'The leader goes on in its epoch when a replica goes, and may readmit it by what it knew of it.',
+    breaks:
+      'The leader epoch is not bumped when a replica is removed, so the leader may readmit the replica based on stale state.',
     violates: ['P16']
   },
   {
@@ -43,7 +44,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'movePartition',
     find: '!isSameMove(state.image.reassignment(topicId, index), next)',
     replace: '(state.image.reassignment(topicId, index) === undefined) !== (next === undefined)',
-    breaks: 'A partition that moves already goes on to where it was to go before.',
+    breaks: 'A partition that is already being reassigned keeps its previous target.',
     violates: ['P16', 'P17']
   },
   {
@@ -51,11 +52,11 @@ export const moveMutants: readonly Mutant[] = [
     in: 'move',
     find: 'if (awaited > 0 && ',
     replace: 'if (',
-    breaks: 'A cancellation takes the only complete replica away while its broker is down.',
+    breaks: 'A cancellation removes the only complete replica while its broker is down.',
     violates: ['L1', 'P3'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
-      why: 'It takes a cancellation while every replica that is complete is down, and is a new one.'
+      why: 'This requires a cancellation while every complete replica is both newly added and down.'
     }
   },
   {
@@ -63,11 +64,11 @@ export const moveMutants: readonly Mutant[] = [
     in: 'requiredReplicas',
     find: 'moving === undefined ? replicas.length : smallerFactor(moving)',
     replace: 'replicas.length',
-    breaks: 'Replicas that are still to be copied raise the number that writes need.',
+    breaks: 'Replicas that are still being added raise the number of in-sync replicas that writes require.',
     violates: ['P6'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
-      why: 'It takes a move from fewer replicas than min.insync.replicas asks for.'
+      why: 'This requires reassigning a partition that has fewer replicas than min.insync.replicas.'
     }
   },
   {
@@ -75,7 +76,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'applyPartition',
     find: 'metadata.replicas.includes(context.self.brokerId)',
     replace: 'metadata.isr.includes(context.self.brokerId)',
-    breaks: 'A broker deletes a log when it leaves the in-sync replicas, though it still has a replica.',
+    breaks: 'A broker deletes its log when it leaves the ISR, although it is still a replica.',
     violates: ['L1', 'P3', 'P6']
   },
   {
@@ -83,7 +84,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'removeLeftBehind',
     find: 'if (!isBack)\n                lifecycle.removeMoved(found);',
     replace: '',
-    breaks: 'A broker that was down while a partition moved away keeps its log for ever.',
+    breaks: 'A broker that was down while a partition was reassigned away keeps the log forever.',
     violates: ['P17']
   },
   {
@@ -91,11 +92,11 @@ export const moveMutants: readonly Mutant[] = [
     in: 'leadsOn',
     find: 'leader?.leaderEpoch === metadata.leaderEpoch - 1',
     replace: 'leader !== undefined',
-    breaks: 'Requests go on waiting at a leader though another one has led in between.',
+    breaks: 'Requests keep waiting on a leader although another broker has been leader in between.',
     violates: ['P3', 'P12'],
     outside: {
       suite: 'packages/broker/replication/test/moves.test.ts',
-      why: 'It takes a broker that learns of two elections at once.'
+      why: 'A broker must learn of two elections in the same metadata update.'
     }
   }
 ]

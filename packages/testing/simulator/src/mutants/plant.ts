@@ -118,7 +118,7 @@ function renamed(code: string, names: ReadonlyMap<string, string>): string {
 /** Says which function is gone or changed, and where its text is now. */
 function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): string {
   const { name, in: where, find } = mutant
-  const problem = others > 0 ? `is ${others + 1} times in` : 'is not in'
+  const problem = others > 0 ? `occurs ${others + 1} times in` : 'does not occur in'
   const known = files.some((file) => declares(file, where))
   const elsewhere = placesOf(mutant, files)
     .toSorted((left, right) => right.kept - left.kept)
@@ -127,9 +127,9 @@ function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): st
   return [
     known
       ? `the planted bug ${name} replaces text that ${problem} ${where}():`
-      : `the planted bug ${name} belongs into the function ${where}(), which was not found. It replaces:`,
+      : `the planted bug ${name} targets the function ${where}(), which was not found. It replaces:`,
     ...find.split('\n').map((line) => `    ${line}`),
-    elsewhere.length > 0 ? `  The like is in ${elsewhere.join(', ')}.` : '  There is nothing like it in the code.',
-    '  Bring its "in" and "find" in line with the code (packages/testing/simulator/src/mutants).'
+    elsewhere.length > 0 ? `  Similar code is in ${elsewhere.join(', ')}.` : '  No similar code was found.',
+    '  Update its "in" and "find" to match the code (packages/testing/simulator/src/mutants).'
   ].join('\n')
 }

@@ -7,7 +7,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'mayLeaveNow',
     find: "if (message.type === 'preVote')",
     replace: "if (message.type === 'preVote' || message.type === 'voteResponse')",
-    breaks: 'A vote is told before it is durable: after a power cut the member votes again in the same term.',
+    breaks: 'A vote is sent before it is durable, so after a power failure the member votes again in the same term.',
     bug: 'B3',
     violates: ['R1', 'R6']
   },
@@ -25,7 +25,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'handleVoteRequest',
     find: 'core.vote === from || (core.vote === noNode && core.leaderId === noNode)',
     replace: 'core.leaderId === noNode',
-    breaks: 'A member that has voted in a term votes for another candidate too.',
+    breaks: 'A member votes for two candidates in the same term.',
     bug: 'B3',
     violates: ['R1', 'R6']
   },
@@ -34,7 +34,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'majorityOutcome',
     find: 'const majority = Math.floor(voters.length / 2) + 1;',
     replace: 'const majority = Math.floor(voters.length / 2);',
-    breaks: 'One vote too few makes a leader.',
+    breaks: 'A candidate wins with one vote less than a majority.',
     violates: ['R1', 'R5']
   },
   {
@@ -42,7 +42,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'isCoveredBy',
     find: 'last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())',
     replace: 'last.term >= lastTerm',
-    breaks: 'A candidate with a shorter log of the same term gets the vote.',
+    breaks: 'A candidate with a shorter log and the same last term gets the vote.',
     violates: ['R5']
   },
   {
@@ -50,11 +50,11 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'isCoveredBy',
     find: 'last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())',
     replace: 'last.index >= this.lastIndex()',
-    breaks: 'The longer log gets the vote, were its entries of an older term.',
+    breaks: 'The candidate with the longer log gets the vote, even if its entries are from an older term.',
     violates: ['R5'],
     outside: {
       suite: 'packages/shared/raft-ts/test/random-schedules.test.ts',
-      why: 'It takes two changes of leader while a member with entries of its own is cut off.'
+      why: 'This requires two leader changes while a member with uncommitted entries is partitioned away.'
     }
   },
   {
@@ -62,7 +62,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'handleVoteRequest',
     find: ' && core.log.isCoveredBy({ index: lastIndex, term: lastTerm })',
     replace: '',
-    breaks: 'The check that the candidate has everything that may be committed is gone.',
+    breaks: "Voters do not check that the candidate's log is up to date.",
     violates: ['R5']
   },
   {
@@ -70,7 +70,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'step',
     find: 'if (message.term < core.term) {',
     replace: 'if (message.term < 0) {',
-    breaks: 'Messages of older terms are taken for ones of the present term.',
+    breaks: 'Messages from older terms are treated as messages of the current term.',
     bug: 'B3',
     violates: ['R1', 'R3', 'R5']
   },
@@ -79,7 +79,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'handleVoteResponse',
     find: 'countVote(core, message.from, message.granted);',
     replace: 'countVote(core, message.from, true);',
-    breaks: 'Every answer to a request for a vote counts as a vote.',
+    breaks: 'Every response to a vote request counts as a granted vote.',
     violates: ['R1', 'R5']
   },
   {
@@ -87,7 +87,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'becomeCandidate',
     find: 'enterTerm(core, core.term + 1);',
     replace: 'enterTerm(core, Math.max(core.term, 1));',
-    breaks: 'A candidate campaigns in the term that it is in.',
+    breaks: 'A candidate campaigns without incrementing its term.',
     violates: ['R1']
   }
 ]

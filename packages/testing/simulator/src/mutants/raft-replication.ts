@@ -7,7 +7,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'mayLeaveNow',
     find: "return message.type !== 'appendResponse' || message.reject || message.index <= core.log.durable;",
     replace: 'return true;',
-    breaks: 'A follower confirms entries before they are durable.',
+    breaks: 'A follower acknowledges entries before they are durable.',
     violates: ['R5', 'R7']
   },
   {
@@ -15,7 +15,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'takeReady',
     find: 'mustSync: voteChanged || entries.length > 0',
     replace: 'mustSync: voteChanged',
-    breaks: 'The write of entries is not synced.',
+    breaks: 'Written entries are not synced.',
     violates: ['R5', 'R7']
   },
   {
@@ -41,7 +41,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'reachedByMajority',
     find: 'values[Math.floor(voters.length / 2)]',
     replace: 'values[Math.floor((voters.length - 1) / 2) - 1 + (voters.length % 2 === 0 ? 1 : 0)]',
-    breaks: 'One member too few has what is committed.',
+    breaks: 'An entry is committed with one member less than a majority.',
     violates: ['R4', 'R5']
   },
   {
@@ -49,11 +49,11 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'handleAppend',
     find: 'if (!log.matches({ index: prevIndex, term: prevTerm }))',
     replace: 'if (prevIndex > log.lastIndex())',
-    breaks: 'A follower appends behind an entry of another term than the leader has there.',
+    breaks: "A follower appends after an entry whose term differs from the leader's.",
     violates: ['R3', 'R5'],
     outside: {
       suite: 'packages/shared/raft-ts/test/random-schedules.test.ts',
-      why: 'It takes two changes of leader while a member with entries of its own is cut off: some draws have that, most have not.'
+      why: 'This requires two leader changes while a member with uncommitted entries is partitioned away, which only some seeds produce.'
     }
   },
   {
@@ -61,7 +61,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'firstMissing',
     find: 'entries.find((entry) => !this.matches(entry))',
     replace: 'entries.find((entry) => entry.index > this.lastIndex())',
-    breaks: 'Entries that contradict those of the leader stay.',
+    breaks: "Entries that conflict with the leader's are kept.",
     violates: ['R3', 'R5']
   },
   {
@@ -69,7 +69,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'handleAppend',
     find: 'const missing = log.firstMissing(entries);',
     replace: 'const missing = entries[0];',
-    breaks: 'An append that comes late takes away the entries behind it, which were confirmed.',
+    breaks: 'A delayed append truncates later entries that were already acknowledged.',
     violates: ['R5', 'R7']
   },
   {
@@ -77,11 +77,11 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'handleAppend',
     find: 'accept(core, from, lastIndex);',
     replace: 'accept(core, from, log.lastIndex());',
-    breaks: 'A follower confirms entries of its own beyond what the leader was found to agree on.',
+    breaks: "A follower acknowledges its own entries beyond the point where its log is known to match the leader's.",
     violates: ['R4', 'R5', 'R7'],
     outside: {
       suite: 'packages/shared/raft-ts/test/raft-paper.test.ts',
-      why: 'It takes two changes of leader while a member with entries of its own is cut off.'
+      why: 'This requires two leader changes while a member with uncommitted entries is partitioned away.'
     }
   },
   {
@@ -89,7 +89,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'broadcastHeartbeat',
     find: 'const commit = Math.min(progress.match, core.log.committed);',
     replace: 'const commit = core.log.committed;',
-    breaks: 'A heartbeat lets a follower commit what it was not found to agree on.',
+    breaks: "A heartbeat lets a follower commit entries that are not known to match the leader's.",
     violates: ['R4', 'R5']
   },
   {
@@ -97,12 +97,12 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'overwrittenFrom',
     find: 'write.stableTo = Math.min(write.stableTo, index - 1);',
     replace: 'write.stableTo = Math.max(write.stableTo, 0 * index);',
-    breaks: 'The end of a write counts for the entries that took the place of those written.',
+    breaks: 'A completed write marks entries as durable although they replaced the entries that were written.',
     bug: 'B4',
     violates: ['R5', 'R7'],
     outside: {
       suite: 'packages/shared/raft-ts/test/regressions.test.ts',
-      why: 'It takes a write that lasts longer than a change of leader and the way back.'
+      why: 'A write must take longer than two leader changes.'
     }
   },
   {
@@ -110,7 +110,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'sent',
     find: 'this.next += append.count;',
     replace: 'this.next += append.count;\n            this.match = this.next - 1;',
-    breaks: 'A leader counts a follower for entries that it has sent, and not had confirmed.',
+    breaks: 'A leader counts entries that it has sent to a follower as acknowledged.',
     violates: ['R4', 'R7']
   },
   {
@@ -118,7 +118,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'becomeLeader',
     find: "appendToOwnLog(core, [{ kind: 'empty', data: noData }]);",
     replace: '',
-    breaks: 'A new leader does not open its term with an entry, and so never learns what is committed.',
+    breaks: 'A new leader does not append an entry at the start of its term, so it never learns the commit index.',
     violates: ['L1', 'R8']
   }
 ]

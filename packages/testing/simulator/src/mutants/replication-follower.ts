@@ -7,7 +7,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'appendAsFollower',
     find: 'const highWatermark = Offset(Math.min(leaderHighWatermark, log.logEndOffset));',
     replace: 'const highWatermark = log.logEndOffset;',
-    breaks: 'A follower takes all that it has for committed.',
+    breaks: 'A follower treats its entire log as committed.',
     violates: ['P12', 'P13']
   },
   {
@@ -15,12 +15,12 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'mayBeginAnew',
     find: 'damaged?.withdrawnIn === undefined || leaderEpoch < damaged.withdrawnIn',
     replace: 'damaged === undefined',
-    breaks: 'A damaged log is set aside while its replica still counts as in sync or eligible.',
+    breaks: 'A damaged log is set aside while its replica is still in sync or eligible.',
     bug: 'B22',
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/replication/test/damage.test.ts',
-      why: 'The controller nearly always answers before another broker leads.'
+      why: 'The controller nearly always responds before another broker becomes leader.'
     }
   },
   {
@@ -29,11 +29,11 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     find: 'logs.open(identity, settings, { isNew })',
     replace: 'logs.open(identity, settings, { isNew: true })',
     breaks:
-      'A log that may be in an offline log dir begins anew while its replica still counts as in sync or eligible.',
+      'A log that may be in an offline log directory is recreated while its replica is still in sync or eligible.',
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/replication/test/log-dirs.test.ts',
-      why: 'A broker that starts hardly ever counts as in sync: it takes the loss of the others at the same time.'
+      why: 'A starting broker is rarely in sync, unless the other replicas fail at the same time.'
     }
   },
   {
@@ -41,7 +41,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'known.epoch === follower.lastEpoch && known.endOffset >= follower.logEndOffset',
     replace: 'known.epoch === follower.lastEpoch',
-    breaks: 'A follower whose last epoch ended earlier on the leader counts as equal.',
+    breaks: 'A follower whose last epoch ended earlier on the leader is treated as matching the leader.',
     bug: 'B14',
     violates: ['P10', 'P11']
   },
@@ -50,12 +50,12 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'known.epoch === follower.lastEpoch && known.endOffset >= follower.logEndOffset',
     replace: 'known.endOffset >= follower.logEndOffset',
-    breaks: 'A follower with records of an epoch that the leader never saw counts as equal.',
+    breaks: 'A follower with records from an epoch that the leader never saw is treated as matching the leader.',
     bug: 'B14',
     violates: ['P10', 'P11'],
     outside: {
       suite: 'packages/broker/replication/test/chaos.test.ts',
-      why: 'It takes two changes of leader between which one appends a little and another keeps a longer tail (KIP-279).'
+      why: 'This requires two leader changes, between which one replica appends a few records and another keeps a longer tail (KIP-279).'
     }
   },
   {
@@ -63,7 +63,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'if (follower.lastEpoch < 0) {',
     replace: 'if (follower.lastEpoch < 0 || follower.logEndOffset <= logEndOffset) {',
-    breaks: 'A log that is no longer than the leader’s counts as equal to it.',
+    breaks: 'Any log that is no longer than the leader’s is treated as matching it.',
     bug: 'B14',
     violates: ['P10', 'P11']
   },
@@ -72,7 +72,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'truncationPoint',
     find: 'const shared = known === undefined ? own.logStartOffset : Math.min(known.endOffset, endOffset);',
     replace: 'const shared = known === undefined ? own.logStartOffset : own.highWatermark;',
-    breaks: 'A follower cuts its log at its own high watermark.',
+    breaks: 'A follower truncates its log to its own high watermark.',
     bug: 'B14',
     violates: ['P3', 'P11']
   },
@@ -81,7 +81,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'truncationPoint',
     find: 'const offset = Offset(Math.min(shared, own.logEndOffset));',
     replace: 'const offset = Offset(Math.min(shared + 1, own.logEndOffset));',
-    breaks: 'A follower cuts its log one record too late.',
+    breaks: 'A follower truncates one record too few.',
     violates: ['P10', 'P11']
   },
   {
@@ -89,7 +89,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'truncate',
     find: "kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)",
     replace: "kind === 'reset' ? log.resetTo(offset) : Promise.resolve()",
-    breaks: 'A follower that differs from the leader does not cut its log, and asks again for ever.',
+    breaks: 'A follower that has diverged from the leader does not truncate, and retries forever.',
     bug: 'B13',
     violates: ['L1', 'P11']
   },
@@ -98,7 +98,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'truncationPoint',
     find: "return { kind: 'truncate', offset };",
     replace: "return { kind: 'reset', offset: leader.logStartOffset };",
-    breaks: 'A follower in sync throws its whole log away where the tail is to be cut.',
+    breaks: 'An in-sync follower discards its whole log instead of truncating the tail.',
     violates: ['P3', 'P11']
   }
 ]

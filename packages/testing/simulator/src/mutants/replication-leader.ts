@@ -7,7 +7,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'end = follower.flushedOffset;',
     replace: 'end = Math.min(ownFlushedOffset, follower.flushedOffset + 1);',
-    breaks: 'The high watermark is one past what the slowest member has.',
+    breaks: 'The high watermark is one offset past the slowest ISR member.',
     violates: ['P3', 'P5']
   },
   {
@@ -15,7 +15,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'maximal',
     find: 'return more.length === 0 ? this.#current : [...this.#current, ...more];',
     replace: 'return this.#current;',
-    breaks: 'The high watermark does not wait for a member that is about to join.',
+    breaks: 'The high watermark does not wait for a replica that is about to join the ISR.',
     violates: ['P5', 'P6']
   },
   {
@@ -23,7 +23,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (follower.flushedOffset < end)',
     replace: 'if (follower.attached && follower.flushedOffset < end)',
-    breaks: 'A leader leaves out who is not connected, before the controller has taken it out.',
+    breaks: 'A leader ignores a disconnected follower before the controller has removed it from the ISR.',
     violates: ['P3', 'P5', 'P6']
   },
   {
@@ -31,7 +31,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (follower.flushedOffset < end)',
     replace: 'if (this.#gating.length === 1 && follower.flushedOffset < end)',
-    breaks: 'With two followers in sync the high watermark waits for neither.',
+    breaks: 'With two followers in sync, the high watermark waits for neither.',
     violates: ['P3', 'P5']
   },
   {
@@ -39,7 +39,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'advanceHighWatermark',
     find: 'leader.committedEnd(this.durableOffset, ',
     replace: 'leader.committedEnd(this.openLog.logEndOffset, ',
-    breaks: 'The high watermark moves when the leader has appended, not when it has flushed.',
+    breaks: 'The high watermark advances when the leader has appended, instead of when it has flushed.',
     bug: 'B19',
     violates: ['P3', 'P5']
   },
@@ -48,7 +48,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'durableOffset',
     find: "this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset",
     replace: 'this.openLog.logEndOffset',
-    breaks: 'What is appended counts as kept, on leaders and followers, though the topic asks for a flush.',
+    breaks: 'Leaders and followers treat appended records as durable, although the topic requires a flush.',
     bug: 'B19',
     violates: ['P3', 'P5']
   },
@@ -57,7 +57,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (this.isUnderMinIsr(minInsyncReplicas))\n            return undefined;',
     replace: '',
-    breaks: 'The high watermark moves with fewer in sync than min.insync.replicas.',
+    breaks: 'The high watermark advances with fewer in-sync replicas than min.insync.replicas.',
     violates: ['P4', 'P5']
   },
   {
@@ -65,7 +65,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'isUnderMinIsr',
     find: 'return this.isr.current.length < this.neededInSync(minInsyncReplicas);',
     replace: 'return this.isr.current.length + 1 < this.neededInSync(minInsyncReplicas);',
-    breaks: 'One in-sync replica fewer than min.insync.replicas is enough.',
+    breaks: 'Writes succeed with one in-sync replica fewer than min.insync.replicas.',
     violates: ['P4', 'P5']
   },
   {
@@ -73,7 +73,8 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'mayJoin',
     find: 'follower.flushedOffset >= Math.max(highWatermark, this.epochStartOffset)',
     replace: 'follower.flushedOffset >= highWatermark',
-    breaks: 'A follower joins with less than the leader had when it began, and so with less than may be committed.',
+    breaks:
+      "A follower joins the ISR before reaching the start of the leader's epoch, so it may be missing committed records.",
     bug: 'B20',
     violates: ['P3', 'P7']
   },
@@ -82,7 +83,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'mayJoin',
     find: 'return (follower.flushedOffset >= Math.max(highWatermark, this.epochStartOffset) &&',
     replace: 'return (follower.flushedOffset >= 0 &&',
-    breaks: 'A follower joins the in-sync replicas without having caught up.',
+    breaks: 'A follower joins the ISR without having caught up.',
     violates: ['P3', 'P7']
   },
   {
@@ -99,7 +100,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'knowsCommitted',
     find: 'return highWatermark >= this.epochStartOffset;',
     replace: 'return highWatermark >= 0;',
-    breaks: 'A new leader takes its old high watermark for the end of what is committed.',
+    breaks: 'A new leader treats its stale high watermark as the end of the committed records.',
     bug: 'B20',
     violates: ['P12', 'C3']
   },
@@ -108,12 +109,12 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'attach',
     find: 'this.flushedOffset = UNKNOWN_OFFSET;\n        this.acknowledge(',
     replace: 'this.acknowledge(',
-    breaks: 'What a follower confirmed counts although it comes back with less.',
+    breaks: "A follower's acknowledged offset still counts after it reconnects with a shorter log.",
     bug: 'B6',
     violates: ['P3', 'P5'],
     outside: {
       suite: 'packages/broker/replication/test/core/leader-state.test.ts',
-      why: 'Only a follower that lost its disk within one leadership comes back with less.'
+      why: 'A follower reconnects with a shorter log only if it loses its disk within one leader epoch.'
     }
   },
   {
@@ -121,7 +122,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'isRegistered',
     find: 'return epoch >= 0 && brokers.epochOf(self.brokerId) === epoch;',
     replace: 'return brokers.epochOf(self.brokerId) !== undefined;',
-    breaks: 'A process that has just started leads by the metadata of the one before.',
+    breaks: 'A restarted broker acts as leader based on metadata from before the restart.',
     bug: 'B1',
     violates: ['P1', 'P14']
   },
@@ -130,11 +131,11 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'endRole',
     find: 'this.committed.loseAll();',
     replace: '',
-    breaks: 'Who waits for a high watermark is answered by a later leadership.',
+    breaks: 'A request that waits for the high watermark is completed in a later leader epoch.',
     violates: ['P3', 'P14'],
     outside: {
       suite: 'packages/broker/replication/test/chaos.test.ts',
-      why: 'It takes a leadership that comes back before the requests of the one before time out.'
+      why: 'The broker must regain leadership before the requests from its previous epoch time out.'
     }
   }
 ]

@@ -7,7 +7,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'answerWhenDurable',
     find: 'const queue = acks === -1 ? partition.committed : partition.flushed;',
     replace: 'const queue = partition.flushed;',
-    breaks: 'acks=all is answered when the leader alone has the records.',
+    breaks: 'An acks=all write is acknowledged when only the leader has the records.',
     violates: ['P3', 'P4']
   },
   {
@@ -15,12 +15,12 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'answerWhenDurable',
     find: 'if (acks === 0 || reached >= end)',
     replace: 'if (acks === 0 || batch.duplicate || reached >= end)',
-    breaks: 'A batch that was sent again is acknowledged although the first is not committed.',
+    breaks: 'A retried batch is acknowledged although the original is not committed.',
     bug: 'B26',
     violates: ['P3', 'P4'],
     outside: {
       suite: 'packages/broker/replication/test/produce.test.ts',
-      why: 'It takes a batch that is sent again over a new connection and lost by the leader before it is committed.'
+      why: 'A batch must be retried over a new connection and then lost by the leader before it is committed.'
     }
   },
   {
@@ -28,7 +28,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'answerWhenDurable',
     find: 'expired: () => unconfirmedOutcome(acks, partition, end)',
     replace: 'expired: () => appendedOutcome(batch, log)',
-    breaks: 'What did not get committed in time is acknowledged.',
+    breaks: 'Records that were not committed before the timeout are acknowledged.',
     violates: ['P3', 'P4']
   },
   {
@@ -36,7 +36,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'answerWhenDurable',
     find: 'lost: () => this.#lost(partition)',
     replace: 'lost: () => appendedOutcome(batch, log)',
-    breaks: 'A leader that was replaced acknowledges what waits.',
+    breaks: 'A deposed leader acknowledges its pending writes.',
     violates: ['P3', 'P14']
   },
   {
@@ -44,7 +44,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'advance',
     find: 'this.#items[this.#head].offset <= position',
     replace: 'this.#items[this.#head].offset <= position + 1',
-    breaks: 'A batch is acknowledged when all but its last record is committed.',
+    breaks: 'A batch is acknowledged before its last record is committed.',
     violates: ['P3', 'P4']
   },
   {
@@ -52,7 +52,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'appendedOutcome',
     find: 'baseOffset: batch.baseOffset,',
     replace: 'baseOffset: batch.duplicate ? 0 : batch.baseOffset,',
-    breaks: 'The answer to a batch that was sent again says offset 0.',
+    breaks: 'The response to a retried batch reports offset 0.',
     bug: 'B29',
     violates: ['T1', 'P3']
   },
@@ -61,7 +61,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'readableEnd',
     find: 'return readCommitted ? log.lastStableOffset : log.highWatermark;',
     replace: 'return log.logEndOffset;',
-    breaks: 'Consumers read what is not committed.',
+    breaks: 'Consumers read uncommitted records.',
     violates: ['P13']
   },
   {
@@ -69,7 +69,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'lookAt',
     find: 'const limit = readableEnd(log, readCommitted);',
     replace: "const limit = role.kind === 'follower' ? log.logEndOffset : readableEnd(log, readCommitted);",
-    breaks: 'Consumers that read from a follower get all that it has.',
+    breaks: 'Consumers that fetch from a follower can read its entire log.',
     violates: ['P13']
   },
   {
@@ -77,7 +77,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'take',
     find: 'this.#outcomes.push({ ...fetched(log, records), aborted });',
     replace: "this.#outcomes.push({ ...fetched(log, records), aborted: role.kind === 'follower' ? [] : aborted });",
-    breaks: 'A follower does not tell consumers which transactions were aborted.',
+    breaks: 'A follower does not report aborted transactions to consumers.',
     violates: ['T6']
   },
   {
@@ -85,7 +85,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'scan',
     find: 'await untilCommittedIsKnown(led);',
     replace: '',
-    breaks: 'A coordinator loads before its leader knows what is committed, and forgets the rest.',
+    breaks: 'A coordinator loads before the high watermark is known, and misses the remaining records.',
     bug: 'B20',
     violates: ['C3', 'C1']
   }

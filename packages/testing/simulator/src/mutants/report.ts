@@ -26,7 +26,7 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
     '## Found by the simulator',
     '',
     'A seed counts only if it passes without the bug. The column says how many seeds were run until one failed.',
-    'For the bugs of share groups, every seed runs with `--queues`, and for those of the tier with `--tier`.',
+    'For share group bugs, every seed runs with `--queues`, and for tiered storage bugs with `--tier`.',
     '',
     '| Mutant | What is broken | Bug | Seeds | Found by |',
     '| --- | --- | --- | ---: | --- |',
@@ -35,9 +35,9 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
     '## Found by other tests',
     '',
     'The simulator rarely or never triggers these bugs. Each one must make the named test file fail. To see whether the',
-    'simulator finds one by now, run `npm test -- mutants --simulate --only NAME`.',
+    'simulator now finds one of them, run `npm test -- mutants --simulate --only NAME`.',
     '',
-    '| Mutant | What is broken | Bug | Found by | Why not by the simulator |',
+    '| Mutant | What is broken | Bug | Found by | Why the simulator misses it |',
     '| --- | --- | --- | --- | --- |',
     ...elsewhere.map(elsewhereRow),
     ''
@@ -62,7 +62,7 @@ function simulatedSummary(results: readonly MutantResult[], seedsMax: number): s
   const most = seeds.at(-1) ?? 0
   return (
     `${caught.length} of ${results.length} caught by the simulator within ${seedsMax} seeds; ` +
-    `seeds needed: median ${median(seeds)}, most ${most}.`
+    `seeds needed: median ${median(seeds)}, maximum ${most}.`
   )
 }
 

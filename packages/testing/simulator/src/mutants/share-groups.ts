@@ -14,7 +14,7 @@ const mutants: readonly Mutant[] = [
     in: 'isSettled',
     find: 'deliveryState !== DeliveryState.available',
     replace: 'deliveryState >= DeliveryState.available',
-    breaks: 'A new leader skips the records that were released under the one before.',
+    breaks: 'A new leader skips the records that were released under the previous leader.',
     violates: ['Q1']
   },
   {
@@ -22,7 +22,7 @@ const mutants: readonly Mutant[] = [
     in: 'release',
     find: 'DeliveryState.available, range.deliveryCount',
     replace: 'DeliveryState.available, 0',
-    breaks: 'A new leader counts the deliveries of a record from the start.',
+    breaks: "A new leader resets a record's delivery count.",
     violates: ['Q3', 'Q4']
   },
   {
@@ -30,7 +30,7 @@ const mutants: readonly Mutant[] = [
     in: 'check',
     find: 'held.firstOffset > offset || !mayAcknowledge(memberId, held.lock)',
     replace: 'held.firstOffset > offset',
-    breaks: 'A worker can acknowledge a record that another one holds.',
+    breaks: 'A worker can acknowledge a record that another worker holds.',
     violates: ['Q2', 'Q5']
   },
   {
@@ -38,7 +38,7 @@ const mutants: readonly Mutant[] = [
     in: 'apply',
     find: '{ ...range.lock, endMs: this.#endOfLock(now) }',
     replace: '{ ...range.lock }',
-    breaks: 'A renewal is confirmed, and the lock ends as before.',
+    breaks: 'A lock renewal is confirmed, but the lock is not extended.',
     violates: ['Q5']
   },
   {
@@ -46,7 +46,7 @@ const mutants: readonly Mutant[] = [
     in: 'saved',
     find: "next === 'end-turn' || next === 'dead-letter'",
     replace: "next !== 'offer'",
-    breaks: 'The next record of a key overtakes one that was released.',
+    breaks: 'The next record with the same key overtakes a released record.',
     violates: ['Q6']
   },
   {
@@ -78,7 +78,7 @@ const mutants: readonly Mutant[] = [
     in: 'endTurn',
     find: "next?.state === 'blocked'",
     replace: "next?.state === 'blocked' && range.deliveryCount < 2",
-    breaks: 'When a record took more than one try, the next one of its key waits for ever.',
+    breaks: 'After a record needs more than one delivery attempt, the next record with the same key waits forever.',
     violates: ['Q10']
   },
   {
@@ -86,7 +86,7 @@ const mutants: readonly Mutant[] = [
     in: 'initialize',
     find: 'leaderEpoch: -1, startOffset,',
     replace: 'leaderEpoch: -1, startOffset: Math.max(startOffset, state?.startOffset ?? -1),',
-    breaks: 'A reset to an earlier offset is confirmed, and the records are not delivered again.',
+    breaks: 'A reset to an earlier offset is confirmed, but the records are not delivered again.',
     violates: ['Q1']
   },
   {
@@ -98,7 +98,7 @@ const mutants: readonly Mutant[] = [
     violates: ['Q2', 'Q4'],
     outside: {
       suite: 'packages/broker/coordinator/test/share-state/calls.test.ts',
-      why: 'A replaced leader must reach the share coordinator before it hears of its successor, while its worker still waits.'
+      why: 'A deposed leader must reach the share coordinator before learning of its successor, while its worker is still waiting.'
     }
   },
   {
@@ -106,11 +106,11 @@ const mutants: readonly Mutant[] = [
     in: 'confirm',
     find: 'summary.stateEpoch === this.#stateEpoch && summary.leaderEpoch === leaderEpoch',
     replace: 'summary.leaderEpoch <= leaderEpoch',
-    breaks: 'A leader that has nothing left to save never learns that the offsets of the group were reset.',
+    breaks: "A leader with nothing left to save never learns that the group's offsets were reset.",
     violates: ['Q10'],
     outside: {
       suite: 'packages/broker/share/test/saved-state.test.ts',
-      why: 'No record may come after the reset, because the next acknowledgement tells the leader too.'
+      why: 'No record may arrive after the reset, because the next acknowledgement would also notify the leader.'
     }
   }
 ]

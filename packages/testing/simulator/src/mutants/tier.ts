@@ -7,7 +7,7 @@ export const tierMutants: readonly Mutant[] = [
     in: 'uploadNext',
     find: 'copyRequests.inc();',
     replace: 'log.tier.setTierEndOffset(segment.endOffset);',
-    breaks: 'Replicas may delete a segment as soon as its upload begins.',
+    breaks: 'Replicas may delete a segment as soon as its upload starts.',
     violates: ['O1'],
     tier: true
   },
@@ -25,7 +25,7 @@ export const tierMutants: readonly Mutant[] = [
     in: 'expireObjects',
     find: 'await raiseStart(expiring, startOffset)',
     replace: 'raiseStart(expiring, startOffset)',
-    breaks: 'Objects are deleted before the followers have saved the new log start.',
+    breaks: 'Objects are deleted before the followers have saved the new log start offset.',
     violates: ['O3'],
     tier: true
   },
@@ -34,7 +34,7 @@ export const tierMutants: readonly Mutant[] = [
     in: 'expireObjects',
     find: '&& uselessObjects(expiring).length === 0',
     replace: '',
-    breaks: 'Objects stay if the log start was raised by a client, or by an earlier leader.',
+    breaks: 'Objects are not deleted if a client or an earlier leader advanced the log start offset.',
     violates: ['O5'],
     tier: true
   }

@@ -7,7 +7,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'beginMarkers',
     find: 'commit: transaction.state === TransactionState.prepareCommit,',
     replace: 'commit: transaction.state !== TransactionState.empty,',
-    breaks: 'What is aborted goes into the partitions as a commit.',
+    breaks: 'Commit markers are written for an aborted transaction.',
     violates: ['T4', 'T6']
   },
   {
@@ -15,7 +15,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'loaded',
     find: 'if (isPrepared(transaction.state))\n                beginMarkers(turn, transactionalId, transaction);\n            else if',
     replace: 'if',
-    breaks: 'A new coordinator leaves alone what the one before had decided.',
+    breaks: 'A new coordinator does not complete the transactions that its predecessor had decided.',
     violates: ['T7', 'L1', 'T4']
   },
   {
@@ -23,7 +23,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'checkClaim',
     find: 'transaction.producerEpoch === claim.producerEpoch',
     replace: 'transaction.producerEpoch >= claim.producerEpoch',
-    breaks: 'A producer that was fenced goes on.',
+    breaks: 'A fenced producer can continue.',
     bug: 'B27',
     violates: ['T2', 'T4', 'T5']
   },
@@ -32,7 +32,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'decideWithBump',
     find: 'if (isPrepared(state))\n        return wait;\n    const repeats',
     replace: 'if (isPrepared(state))\n        return refuse(ErrorCode.PRODUCER_FENCED);\n    const repeats',
-    breaks: 'A producer that ends its next transaction before the last one is complete is fenced.',
+    breaks: 'A producer is fenced if it ends its next transaction before the previous one has completed.',
     violates: ['T2']
   },
   {
@@ -40,7 +40,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'isTimedOut',
     find: '.monotonicMs < turn.now.monotonicMs',
     replace: '.monotonicMs < 0',
-    breaks: 'Nobody ends a transaction whose producer is gone.',
+    breaks: 'A transaction whose producer has died never times out.',
     bug: 'B28',
     violates: ['T7', 'L1']
   },
@@ -49,7 +49,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'replayEndTransactionMarker',
     find: 'if (!commits) {',
     replace: 'if (!commits && pendingOffsets === undefined) {',
-    breaks: 'Offsets that were committed in a transaction count although it was aborted.',
+    breaks: 'Offsets committed in an aborted transaction take effect.',
     violates: ['T8']
   },
   {
@@ -57,7 +57,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'firstUnstableOffset',
     find: 'let first = this.#firstOpen() ?? NO_OFFSET;',
     replace: 'let first = NO_OFFSET;',
-    breaks: 'The last stable offset passes over transactions that are open.',
+    breaks: 'The last stable offset advances past open transactions.',
     violates: ['T3', 'T6']
   },
   {
@@ -65,7 +65,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'partitionData',
     find: '(outcome.aborted ?? [])',
     replace: '[]',
-    breaks: 'Readers of committed data are not told what was aborted.',
+    breaks: 'read_committed consumers do not receive the list of aborted transactions.',
     violates: ['T6', 'T8']
   },
   {
@@ -73,7 +73,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'askCoordinator',
     find: 'verifyOnly: !adds',
     replace: 'verifyOnly: true',
-    breaks: 'Leaders only ask for what they are to add to a transaction.',
+    breaks: 'Leaders only verify the partitions that they should add to a transaction.',
     violates: ['L1', 'T4', 'T7']
   }
 ]

@@ -167,13 +167,13 @@ class Run {
       'L1',
       limitsMs.idle,
       () => this.#workloads.every(({ idle }) => idle),
-      () => `clients get no answers: ${busy()}`
+      () => `clients get no responses: ${busy()}`
     )
     await this.#until(
       'L1',
       limitsMs.heal,
       () => this.#cluster.atEase(),
-      () => `not healed again: ${this.#state()}`
+      () => `did not recover again: ${this.#state()}`
     )
 
     // A bit that was flipped where nobody reads is found by the scrub, which then has been everywhere.
@@ -183,7 +183,7 @@ class Run {
         'L1',
         limitsMs.heal,
         () => this.#cluster.atEase(),
-        () => `not healed after the scrub: ${this.#state()}`
+        () => `did not recover after the scrub: ${this.#state()}`
       )
     }
 
@@ -203,10 +203,10 @@ class Run {
     const isHealed = await cluster.run(limitsMs.heal, () => cluster.atEase())
     for (const workload of writing) workload.stop()
     if (isHealed || cluster.watch.failure !== undefined) return
-    const message = `not healed within ${limitsMs.heal / 1_000} s: ${this.#state()}`
+    const message = `did not recover within ${limitsMs.heal / 1_000} s: ${this.#state()}`
     const healsIdle = await cluster.run(limitsMs.idle, () => cluster.atEase())
     cluster.watch.fail(
-      healsIdle ? new Violation('L3', `while producers wrote, ${message}`) : new Violation('L1', message)
+      healsIdle ? new Violation('L3', `while producers were writing, ${message}`) : new Violation('L1', message)
     )
   }
 
@@ -230,7 +230,7 @@ class Run {
       'L1',
       limitsMs.check,
       () => over,
-      () => `the ${name} does not end`
+      () => `the ${name} does not finish`
     )
   }
 

@@ -146,10 +146,7 @@ class TopicsWorkload implements Workload {
           if (gone?.length === 0) return resolve()
           if (triesLeft-- > 0) return this.#client.pause(look)
           reject(
-            new Violation(
-              'B9',
-              `node ${nodeId} has not, or without leaders, topics that were created: ${gone?.join(', ')}`
-            )
+            new Violation('B9', `on node ${nodeId}, created topics are missing or have no leaders: ${gone?.join(', ')}`)
           )
         })
       look()

@@ -168,7 +168,7 @@ export class PeerWorld {
     this.#streams.add(stream)
     if (server === undefined) {
       process.after(network.passes(process.host, to) ? network.delayMs(process.host, to) : CONNECT_TIMEOUT_MS, () =>
-        fail(`node ${to} does not listen`)
+        fail(`node ${to} is not listening`)
       )
       return stream
     }
@@ -185,7 +185,7 @@ export class PeerWorld {
       return handler(stream.far, admitted.value)
     })
     process.after(CONNECT_TIMEOUT_MS, () => {
-      if (!arrived) fail('not connected in time')
+      if (!arrived) fail('connection timed out')
     })
     return stream
   }
@@ -230,7 +230,7 @@ export class PeerWorld {
     const to = network.resolve(process.host, address.nodeId)
     return new Promise((resolve, reject) => {
       const timer = process.after(question.deadlineMs, () =>
-        reject(new PeerError('deadline', `node ${to} did not answer in ${question.deadlineMs} ms`))
+        reject(new PeerError('deadline', `node ${to} did not respond within ${question.deadlineMs} ms`))
       )
       const back = (label: string, deliver: () => void): void =>
         network.carry(to, process, {
@@ -244,7 +244,7 @@ export class PeerWorld {
       if (process.dead) return
       if (server === undefined) {
         if (network.passes(process.host, to)) {
-          back('refused', () => reject(new PeerError('broken', `node ${to} does not listen`)))
+          back('refused', () => reject(new PeerError('broken', `node ${to} is not listening`)))
         }
         return
       }
@@ -285,7 +285,7 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
 
 /** Stands for the other end where nobody listens. */
 function nobodyAt({ time }: SimNetwork, host: number): SimProcess {
-  const nobody = new SimProcess({ name: `nobody at ${host}`, host, time })
+  const nobody = new SimProcess({ name: `no node at ${host}`, host, time })
   nobody.dead = true
   return nobody
 }

@@ -47,7 +47,7 @@ export class RaftDisk {
   /** Why what is there is not what was promised. */
   get lost(): string | undefined {
     if (this.#unreadable) return 'the metadata log is damaged'
-    return this.#content.number < this.#mark ? 'the metadata log ends before what was durable' : undefined
+    return this.#content.number < this.#mark ? 'the metadata log has lost durable entries' : undefined
   }
 
   put(change: Omit<Content, 'number'>, sync: boolean): void {

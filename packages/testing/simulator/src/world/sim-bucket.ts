@@ -86,9 +86,10 @@ export class SimBucket {
     }
     const way = (): number =>
       mishap === 'slow' ? random.between(wayMs.most, wayMs.slowest) : random.skewed(wayMs.least, wayMs.most)
-    const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not answer'))
+    const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not respond'))
     this.onStep(`${kind} sent`, process.host)
-    if (mishap === 'refused') return answer(way(), () => fail(new BucketError('forbidden', 'the bucket refuses')))
+    if (mishap === 'refused')
+      return answer(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
     if (mishap === 'late' || mishap === 'twice') arrive(TIMEOUT_MS + random.between(1, wayMs.slowest), true)
     if (mishap === 'late' || mishap === 'away') return answer(TIMEOUT_MS, giveUp)
     arrive(way(), false, (tell) => (mishap === 'unanswered' ? answer(TIMEOUT_MS, giveUp) : answer(way(), tell)))

@@ -218,7 +218,7 @@ export class SimNode implements ObservedNode {
     if (process.dead) return
     const { time, watch, note } = this.#surroundings
     if (!this.storage.troubled)
-      watch.fail(new Violation('exit', `node ${this.id} ends by itself: ${error.stack ?? error.message}`))
+      watch.fail(new Violation('exit', `node ${this.id} exited unexpectedly: ${error.stack ?? error.message}`))
     note(`exit ${this.id}: ${error.message}`)
     this.kill()
     time.plan({

@@ -83,7 +83,7 @@ export class SimTime implements WorldTime {
     else if (++this.#inOneMoment > EVENTS_PER_MOMENT_MAX) {
       throw new Violation(
         'L2',
-        `time stands still at ${this.nowMs} ms: ${event.process?.name ?? 'world'} ${event.label}`
+        `time is not advancing at ${this.nowMs} ms: ${event.process?.name ?? 'world'} ${event.label}`
       )
     }
     this.nowMs = event.atMs

@@ -64,14 +64,16 @@ describe('planting a bug', () => {
 
   test('is refused when the function is gone: the message says where its text is', () => {
     expect(() => planted('function burns(now) { return lamp.on && isDark(now) }')).toThrow(
-      /belongs into the function shines\(\), which was not found[^]*The like is in burns \(lamp.js\)/
+      /targets the function shines\(\), which was not found[^]*Similar code is in burns \(lamp.js\)/
     )
   })
 
   test('is refused when the text is gone, is another, or is there twice', () => {
-    expect(() => planted('function shines(now) { return true }')).toThrow('replaces text that is not in shines()')
-    expect(() => planted('function shines(day) { return sun.up && isHigh(day) }')).toThrow('is not in shines()')
-    expect(() => planted(lamp, lamp)).toThrow('replaces text that is 2 times in shines()')
+    expect(() => planted('function shines(now) { return true }')).toThrow(
+      'replaces text that does not occur in shines()'
+    )
+    expect(() => planted('function shines(day) { return sun.up && isHigh(day) }')).toThrow('does not occur in shines()')
+    expect(() => planted(lamp, lamp)).toThrow('replaces text that occurs 2 times in shines()')
   })
 })
 

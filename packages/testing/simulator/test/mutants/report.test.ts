@@ -42,7 +42,7 @@ describe('the report about mutants', () => {
   test('counts what was caught, and says how many seeds it took', () => {
     const results = [caught('one', 5), caught('two', 1), caught('three', 90)]
     expect(summary(results, { seedsMax: 400 })).toBe(
-      '3 of 3 caught by the simulator within 400 seeds; seeds needed: median 5, most 90.'
+      '3 of 3 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 90.'
     )
   })
 
@@ -60,7 +60,7 @@ describe('the report about mutants', () => {
 
   test('tells apart what the simulator found and what another test did', () => {
     expect(summary([caught('one', 5), elsewhere], { seedsMax: 400 })).toBe(
-      '1 of 1 caught by the simulator within 400 seeds; seeds needed: median 5, most 5. 1 of 1 others caught by a test file.'
+      '1 of 1 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 5. 1 of 1 others caught by a test file.'
     )
     expect(resultLine(elsewhere)).toBe('dim: caught by packages/p/test/x.test.ts: a lamp is lit')
   })

@@ -82,7 +82,9 @@ test.each(Object.keys(losses))(
     const node = leaderOf(stage)
     expect(await stage.produce('t', { node })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     expect(stage.node(node).readiness.ready).toBe(true)
-    expect(stage.node(node).tier!.reports()[0]!.problems[0]!.message).toMatch(/empty log.*the bucket refuses/)
+    expect(stage.node(node).tier!.reports()[0]!.problems[0]!.message).toMatch(
+      /empty log.*the bucket rejected the request/
+    )
 
     stage.cluster.bucket.trouble.clear()
     await write(stage, ['new'])

@@ -19,7 +19,7 @@ test('a broker without a bucket does not start in a cluster with a tiered topic'
   await stage.createTopic('t', tiered, 3)
   const node = restartWithoutBucket(stage)
   await expect(stage.until(() => node.running?.readiness.ready === true)).rejects.toThrow(
-    'topic t keeps records in a bucket, and this node has none. Add remote.log.storage.system.enable=true'
+    'topic t keeps records in a bucket, but this node has no bucket configured. Add remote.log.storage.system.enable=true'
   )
 })
 

@@ -77,6 +77,6 @@ describe('a process', () => {
     const { time, receiver } = world()
     const again = (): void => receiver.defer(again)
     again()
-    await expect(time.run(10)).rejects.toThrow('time stands still')
+    await expect(time.run(10)).rejects.toThrow('time is not advancing')
   })
 })

@@ -45,12 +45,14 @@ export class FaultPlan {
     checkName(call, 'API', api, apiNames)
     const { topic, partition, broker = 1, times = 1 } = scope
     const allowed = scopesOf(api)
-    if (topic !== undefined && !allowed.topic) throw new MisuseError(call, 'such a request names no topic')
-    if (partition !== undefined && !allowed.partition) throw new MisuseError(call, 'such a request names no partition')
-    if (partition !== undefined && topic === undefined) throw new MisuseError(call, 'partition needs topic')
+    if (topic !== undefined && !allowed.topic) throw new MisuseError(call, 'this type of request has no topic')
+    if (partition !== undefined && !allowed.partition)
+      throw new MisuseError(call, 'this type of request has no partition')
+    if (partition !== undefined && topic === undefined)
+      throw new MisuseError(call, 'the partition option requires the topic option')
     checkCount(call, 'times', times, 1)
     if (!Number.isInteger(broker) || broker < 1 || broker > this.#brokerCount) {
-      throw new MisuseError(call, `there is no broker ${broker}; they are 1 to ${this.#brokerCount}`)
+      throw new MisuseError(call, `there is no broker ${broker}; valid broker ids are 1 to ${this.#brokerCount}`)
     }
     const fault = new PlannedFault({ ...planned, description: `${call} ${JSON.stringify(scope)}` })
     this.faults.push(fault)

@@ -138,5 +138,5 @@ function later(call: Call, delayMs: number, response: Response): Promise<Respons
 }
 
 function disconnect(): never {
-  throw new CloseConnection('met a fault that the test had planned')
+  throw new CloseConnection('triggered a fault that the test injected')
 }

@@ -36,7 +36,7 @@ export function spawnBroker(options: {
   })
   if (child.pid === undefined) {
     child.on('error', () => {})
-    throw new Error(`${child.spawnfile} cannot run the brokers: let GREGOR_NODE be the path of a Node`)
+    throw new Error(`${child.spawnfile} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`)
   }
   for (const stream of [child.stdout!, child.stderr!]) createInterface({ input: stream }).on('line', options.onLine)
   return asBrokerProcess(child)

@@ -16,9 +16,9 @@ export async function brokerReady(
 ): Promise<void> {
   const { host, timeoutMs, isRunning } = options
   const deadline = performance.now() + timeoutMs
-  let detail = 'no answer yet'
+  let detail = 'no response yet'
   while (performance.now() < deadline) {
-    if (!isRunning()) throw new Error(`broker ${id} ended while it was starting`)
+    if (!isRunning()) throw new Error(`broker ${id} exited during startup`)
     const answer = await ask(`http://${addressText({ host, port: adminPort })}/readyz`)
     if (answer?.ok === true) return
     if (answer !== undefined) detail = answer.text

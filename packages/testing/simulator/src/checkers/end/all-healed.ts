@@ -36,7 +36,7 @@ export class AllHealed implements Checker {
       for (const partition of partitions) this.#checkPartition(partition)
     }
     const [moving] = image.reassignments.keys()
-    if (moving !== undefined) throw new Violation('P17', `${image.topics.get(moving)?.name} still moves`)
+    if (moving !== undefined) throw new Violation('P17', `${image.topics.get(moving)?.name} is still being reassigned`)
     for (const node of nodes) {
       await checkNothingLeft(node)
       await this.#checkFolders(node, image)
@@ -49,7 +49,7 @@ export class AllHealed implements Checker {
     this.#checkElsewhere(partition, name)
     if (!isr.includes(leader) || isr.length !== replicas.length || elr.length > 0) {
       const members = `leader ${leader}, ISR [${isr.join()}], ELR [${elr.join()}], replicas [${replicas.join()}]`
-      throw new Violation('L1', `${name} is not whole again: ${members}`)
+      throw new Violation('L1', `${name} has not fully recovered: ${members}`)
     }
     for (const id of replicas) {
       const log = this.#cluster.node(id).running?.logs.get(topicId, index)
@@ -57,7 +57,7 @@ export class AllHealed implements Checker {
       if (log.failure !== undefined) throw new Violation('L1', `${name} on node ${id}: ${log.failure.message}`)
       if (log.highWatermark === log.logEndOffset && log.flushedOffset === log.logEndOffset) continue
       const positions = `high watermark ${log.highWatermark}, flushed ${log.flushedOffset}, end ${log.logEndOffset}`
-      throw new Violation('L1', `${name} on node ${id} is not at rest: ${positions}`)
+      throw new Violation('L1', `${name} on node ${id} has not settled: ${positions}`)
     }
   }
 
@@ -65,7 +65,7 @@ export class AllHealed implements Checker {
     for (const { id, running } of this.#cluster.nodes) {
       if (running === undefined || replicas.some((broker) => broker === id)) continue
       if (running.logs.get(topicId, index) !== undefined) {
-        throw new Violation('P17', `node ${id} has a log of ${name} open, and no replica`)
+        throw new Violation('P17', `node ${id} has a log of ${name} open, but is not a replica`)
       }
     }
   }
@@ -77,7 +77,8 @@ export class AllHealed implements Checker {
       const folders = (await disk.stat(`/${dir}`))?.folder === true ? await disk.list(`/${dir}`) : []
       for (const { partitions } of image.topics.values()) {
         const left = partitions.map(nameOf).find((name) => folders.includes(name) && !replicas.has(name))
-        if (left !== undefined) throw new Violation('P17', `node ${id} has a folder of ${left}, and no replica`)
+        if (left !== undefined)
+          throw new Violation('P17', `node ${id} has a directory for ${left}, but is not a replica`)
       }
     }
   }
@@ -86,17 +87,17 @@ export class AllHealed implements Checker {
 const nameOf = ({ topic, partition }: PartitionImage): string => `${topic}-${partition}`
 
 function appliedIndexOf({ id, running }: ObservedNode): number {
-  if (running === undefined) throw new Violation('L1', `node ${id} does not run`)
+  if (running === undefined) throw new Violation('L1', `node ${id} is not running`)
   return running.controller.image.appliedIndex
 }
 
 async function checkNothingLeft({ id, running, disk }: ObservedNode): Promise<void> {
   const files = await countFiles(disk, '/')
   if (disk.openFiles > files + REMOVED_FILES_MAX) {
-    throw new Violation('L2', `node ${id} holds ${disk.openFiles} files open, and has ${files}`)
+    throw new Violation('L2', `node ${id} has ${disk.openFiles} files open, but only ${files} exist`)
   }
   const bytes = running?.logs.unwrittenBytes ?? 0
-  if (bytes !== 0) throw new Violation('L2', `node ${id} counts ${bytes} bytes at rest that are in no file yet`)
+  if (bytes !== 0) throw new Violation('L2', `node ${id} is idle, but still counts ${bytes} unwritten bytes`)
 }
 
 async function countFiles(disk: ObservedNode['disk'], folder: string): Promise<number> {

@@ -72,7 +72,7 @@ function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
   if (left.records.equals(right.records)) return
   const at = firstDifference(left.records, right.records)
   const what = `${describeBatch(left.records, at)} on node ${left.id}, ${describeBatch(right.records, at)} on node ${right.id}`
-  throw new Violation('P10', `${name}: copies differ at byte ${at}: ${what}`)
+  throw new Violation('P10', `${name}: replicas differ at byte ${at}: ${what}`)
 }
 
 /** Each broker compacts for itself: only batches that both still have whole are the same. */

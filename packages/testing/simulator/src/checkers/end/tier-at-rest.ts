@@ -58,7 +58,7 @@ export class TierAtRest implements Checker {
       throw new Violation('O4', `${name} has not uploaded offset ${lacking}`)
     const left = own.find((object) => object.endOffset <= log.logStartOffset && this.#isKnown(object.key, key, id))
     if (left !== undefined)
-      throw new Violation('O5', `${name} starts at ${log.logStartOffset}, and the bucket still has ${left.key}`)
+      throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
   /** What arrives behind the back of a leader is found by its list after 15 minutes, and no run lasts so long. */

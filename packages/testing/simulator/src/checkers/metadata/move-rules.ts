@@ -66,7 +66,7 @@ function checkStep({ before, after, original, is, image }: Step): void {
   const enough = Math.max(1, Math.min(replicas.length, minInsyncReplicasOf(after, image)))
   if (lacking.length === 0 && isr.length >= enough) return
   const way = `has moved from [${original.join()}] to [${replicas.join()}]`
-  throw violation(after, `${way} with ISR [${isr.join()}], and writes need ${enough}`)
+  throw violation(after, `${way} with ISR [${isr.join()}], but writes need ${enough}`)
 }
 
 function violation({ topic, partition }: PartitionImage, what: string): Violation {

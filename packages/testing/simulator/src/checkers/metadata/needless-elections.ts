@@ -14,7 +14,10 @@ export class NeedlessElections implements Checker {
 
   raftSent({ id }: ObservedNode, { type, term }: RaftMessage): void {
     if (!this.#cluster.onlySlow || type !== 'vote') return
-    throw new Violation('E1', `node ${id} stands for controller in term ${term}, and the one there is was only slow`)
+    throw new Violation(
+      'E1',
+      `node ${id} started a controller election in term ${term}, although the current controller was only slow`
+    )
   }
 
   applied(_node: ObservedNode, { partitions }: MetadataDelta, _image: MetadataImage): void {
@@ -23,7 +26,7 @@ export class NeedlessElections implements Checker {
       if (before === undefined || before.leader === NO_BROKER || before.leader === after.leader) continue
       const { topic, partition, leaderEpoch } = after
       const leaders = `from ${before.leader} to ${after.leader} in epoch ${leaderEpoch}`
-      throw new Violation('E1', `${topic}-${partition} moved ${leaders}, and its leader was only slow`)
+      throw new Violation('E1', `${topic}-${partition} moved ${leaders}, although its leader was only slow`)
     }
   }
 }

@@ -46,19 +46,19 @@ function checkMembers(partition: PartitionImage, image: MetadataImage): void {
     throw new Violation('P9', `${name} has ISR [${isr.join()}], enough for ${minIsr}, and ELR [${elr.join()}]`)
   }
   const both = isr.find((broker) => elr.includes(broker))
-  if (both !== undefined) throw new Violation('P9', `broker ${both} is in ISR and in ELR of ${name}`)
+  if (both !== undefined) throw new Violation('P9', `broker ${both} is in both the ISR and the ELR of ${name}`)
   const stranger = [...isr, ...elr].find((broker) => !replicas.includes(broker))
   if (stranger !== undefined) throw new Violation('P9', `broker ${stranger} has no replica of ${name}`)
   if (leader >= 0 && !isr.includes(leader)) throw new Violation('P9', `leader ${leader} of ${name} is not in its ISR`)
   const fenced = isr.find((broker) => image.brokers.get(broker)?.fenced === true)
-  if (fenced !== undefined) throw new Violation('P9', `broker ${fenced} is fenced, and in the ISR of ${name}`)
+  if (fenced !== undefined) throw new Violation('P9', `broker ${fenced} is fenced, but is in the ISR of ${name}`)
 }
 
 function checkBroker(id: BrokerId, image: MetadataImage): void {
   if (image.brokers.get(id)?.fenced !== true) return
   for (const partition of image.partitionsOf(id)) {
     if (!partition.isr.includes(id)) continue
-    throw new Violation('P9', `broker ${id} is fenced, and in the ISR of ${nameOf(partition)}`)
+    throw new Violation('P9', `broker ${id} is fenced, but is in the ISR of ${nameOf(partition)}`)
   }
 }
 

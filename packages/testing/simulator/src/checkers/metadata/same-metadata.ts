@@ -60,7 +60,7 @@ export class SameMetadata implements Checker {
       const lacking = first!.records.find((record) => !records.includes(record)) ?? 'nothing'
       if (records.length === first!.records.length && lacking === 'nothing') continue
       const where = `at index ${image.appliedIndex}, nodes ${first!.id} and ${id} have different metadata`
-      throw new Violation('P2', `${where}: node ${id} lacks ${lacking} and has ${records.length} records`)
+      throw new Violation('P2', `${where}: node ${id} is missing ${lacking} and has ${records.length} records`)
     }
   }
 

@@ -42,7 +42,7 @@ export class BatchIdentity {
     const { history } = hosted
     const before = history.committed.get(batch.baseOffset)
     if (before !== undefined && before !== batch.epoch && history.strict) {
-      const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where one of epoch ${before} is committed`
+      const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${before} is committed`
       throw new Violation('P13', `${whereOf(hosted)} committed a batch ${batches}`)
     }
     history.committed.set(batch.baseOffset, batch.epoch)
@@ -56,7 +56,7 @@ export class BatchIdentity {
     const { history } = hosted
     const committed = history.committed.get(batch.baseOffset)
     if (committed === undefined || committed === batch.epoch || !history.strict) return
-    const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where one of epoch ${committed} is committed`
+    const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${committed} is committed`
     throw new Violation('P12', `${whereOf(hosted)} has a batch ${batches}, below its high watermark`)
   }
 

@@ -30,7 +30,7 @@ export class CommittedIsDurable implements PartitionRule {
     if (led?.leaderEpoch !== leaderEpoch || hosted.learned) return
     const needed = Math.min(led.minInsyncReplicas, led.requiredReplicas)
     if (led.isr.length < needed) {
-      const members = `with [${led.isr.join()}] in sync, and ${needed} needed`
+      const members = `with [${led.isr.join()}] in sync, although ${needed} are required`
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
@@ -59,7 +59,7 @@ export class CommittedIsDurable implements PartitionRule {
       if (copy === undefined || copy.durable >= end || copy.wipes !== node.wipes) continue
       const { isr, elr, leaderEpoch } = history.state
       const members = `ISR [${isr.join()}] and ELR [${elr.join()}] of leader epoch ${leaderEpoch}`
-      const lacks = `node ${member} has flushed up to ${copy.durable} only`
+      const lacks = `node ${member} has flushed only up to ${copy.durable}`
       throw new Violation(invariant, `${history.name} is committed up to ${end} with ${members}, but ${lacks}`)
     }
   }

@@ -24,7 +24,7 @@ function check(hosted: HostedLog): void {
   let newer = log.endOffsetForEpoch(LeaderEpoch(Number.MAX_SAFE_INTEGER))
   if (newer === undefined) return
   if (newer.endOffset !== log.logEndOffset) {
-    const ends = `epoch ${newer.epoch} ends at ${newer.endOffset}, and the log at ${log.logEndOffset}`
+    const ends = `epoch ${newer.epoch} ends at ${newer.endOffset}, but the log ends at ${log.logEndOffset}`
     throw new Violation('P11', `${whereOf(hosted)}: ${ends}`)
   }
   for (let isLast = true; ; isLast = false) {

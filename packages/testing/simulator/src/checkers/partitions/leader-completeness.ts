@@ -20,7 +20,7 @@ export class LeaderCompleteness implements PartitionRule {
     if (last === undefined || copy.batches === undefined || last.baseOffset < hosted.logStart) return
     const held = copy.batches.findLast(({ baseOffset }) => baseOffset <= last.baseOffset)
     if (held === undefined || (held.baseOffset === last.baseOffset && held.epoch === last.epoch)) return
-    const differs = `at ${last.baseOffset} it has a batch of epoch ${held.epoch}, not that of epoch ${last.epoch}`
+    const differs = `at ${last.baseOffset} it has a batch of epoch ${held.epoch}, not the batch of epoch ${last.epoch}`
     throw new Violation('P7', `${whereOf(hosted)}: ${differs}, which is committed`)
   }
 
@@ -35,7 +35,7 @@ export class LeaderCompleteness implements PartitionRule {
       hosted.serves = true
       const shown = exposedBefore(history, leaderEpoch)?.end ?? 0
       if (history.strict && highWatermark < shown) {
-        const less = `${highWatermark}, less than ${shown}, which an earlier leader showed`
+        const less = `${highWatermark}, less than ${shown}, which an earlier leader exposed`
         throw new Violation('P12', `${whereOf(hosted)}: it serves with high watermark ${less}`)
       }
     }
@@ -48,5 +48,5 @@ export function checkFenced(hosted: HostedLog): void {
   if (leaderEpoch < 0) return
   const known = node.running?.controller.image.partition(history.state.topicId, history.state.partition)
   if (known === undefined || known.leaderEpoch <= leaderEpoch) return
-  throw new Violation('P14', `${whereOf(hosted)}: its metadata are at epoch ${known.leaderEpoch} already`)
+  throw new Violation('P14', `${whereOf(hosted)}: its metadata is already at epoch ${known.leaderEpoch}`)
 }

@@ -14,7 +14,7 @@ export class LogBounds implements PartitionRule {
     // One that is damaged, or in a log dir that failed, is left as a whole, when the replica does not count; it is never cut.
     const begunAnew = hosted.logEnd === 0 && mayHaveBegunAnew(hosted.node, hosted.history)
     if (hosted.logEnd >= left.durable || begunAnew) return
-    const lost = `had flushed up to ${left.durable}, and was opened with its end at ${hosted.logEnd}`
+    const lost = `had flushed up to ${left.durable}, but was reopened with end offset ${hosted.logEnd}`
     throw new Violation('P3', `${whereOf(hosted)} ${lost}`)
   }
 
@@ -22,7 +22,7 @@ export class LogBounds implements PartitionRule {
     this.#checkOrder(hosted)
     if (hosted.leaderEpoch < 0 || hosted.logStart >= before.logStart) return
     const back = `from ${before.logStart} to ${hosted.logStart}`
-    throw new Violation('P15', `${whereOf(hosted)}: the start of the log went back ${back}`)
+    throw new Violation('P15', `${whereOf(hosted)}: the log start offset went back ${back}`)
   }
 
   #checkOrder(hosted: HostedLog): void {

@@ -22,7 +22,7 @@ export class OneLeaderPerEpoch implements PartitionRule {
     const known = leaders.get(leaderEpoch)
     if (known === undefined) leaders.set(leaderEpoch, { id: node.id, incarnation })
     else if (known.id !== node.id || known.incarnation !== incarnation) {
-      const other = `process ${known.incarnation} of node ${known.id} led in it before`
+      const other = `process ${known.incarnation} of node ${known.id} was already leader in that epoch`
       throw new Violation('P1', `${whereOf(hosted)} as process ${incarnation}: ${other}`)
     }
   }

@@ -27,7 +27,8 @@ export class TierSafety implements PartitionRule {
 
   stored(history: PartitionHistory, object: TierObject, records: Buffer): void {
     const broken = (what: string): Violation => new Violation('O2', `${nameOf(history, object)} ${what}`)
-    if (object.endOffset > history.committedEnd) throw broken(`goes beyond ${history.committedEnd}, which is committed`)
+    if (object.endOffset > history.committedEnd)
+      throw broken(`extends past the committed offset ${history.committedEnd}`)
     for (const { position, baseOffset } of batchesOf(records)) {
       if (!hasValidCrc(records, position)) throw broken(`has a damaged batch at ${baseOffset}`)
     }
@@ -35,13 +36,13 @@ export class TierSafety implements PartitionRule {
     for (const batch of batchesIn(records)) {
       const { baseOffset, lastOffset, epoch } = batch
       const committed = history.committed.get(baseOffset) ?? epoch
-      if (baseOffset !== next) throw broken(`has a batch at ${baseOffset} where one at ${next} is due`)
+      if (baseOffset !== next) throw broken(`has a batch at ${baseOffset} where one at ${next} is expected`)
       if (history.strict && epoch !== committed)
-        throw broken(`has a batch of epoch ${epoch} at ${baseOffset}, where one of epoch ${committed} is committed`)
+        throw broken(`has a batch of epoch ${epoch} at ${baseOffset}, where a batch of epoch ${committed} is committed`)
       history.uploaded.set(baseOffset, batch)
       next = lastOffset + 1
     }
-    if (next !== object.endOffset) throw broken(`has no records from ${next} on`)
+    if (next !== object.endOffset) throw broken(`has no records from ${next} onward`)
     history.objects.set(object.key, object)
   }
 
@@ -52,7 +53,7 @@ export class TierSafety implements PartitionRule {
       if (copy?.wipes !== this.#cluster.node(member).wipes || copy.logStart >= object.endOffset) continue
       // What has begun anew is no member for long, and another object may have the same records.
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
-      const needs = `node ${member} may lead, and its log starts at ${copy.logStart}`
+      const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
       throw new Violation('O3', `${nameOf(history, object)} is deleted, but ${needs}`)
     }
   }
@@ -63,8 +64,11 @@ function checkCovered(hosted: HostedLog): void {
   const { history, logStart, localStart } = hosted
   const lacking = coveredFrom(history.objects.values(), Math.max(logStart, history.logStart))
   if (lacking >= localStart) return
-  throw new Violation('O1', `${whereOf(hosted)} has no records below ${localStart}, and the bucket lacks ${lacking}`)
+  throw new Violation(
+    'O1',
+    `${whereOf(hosted)} has no records below ${localStart}, and the bucket is missing ${lacking}`
+  )
 }
 
 const nameOf = ({ name }: PartitionHistory, { baseOffset, endOffset }: TierObject): string =>
-  `${name}: the object of offsets ${baseOffset} to ${endOffset - 1}`
+  `${name}: the object for offsets ${baseOffset} to ${endOffset - 1}`

@@ -45,19 +45,19 @@ export class CommitOnMajority implements QuorumRule {
     const held = isNews ? log.term(commit) : undefined
     if (held === undefined || held === term) return
     const entry = `entry ${commit} of term ${held}`
-    throw new Violation('R7', `node ${node.id} tells that ${entry} is committed while it leads in term ${term}`)
+    throw new Violation('R7', `node ${node.id} announced that ${entry} is committed while leader in term ${term}`)
   }
 
   #checkCommit({ node, log }: Member, { commitIndex, durableIndex, term, confState }: RaftStatus): void {
     const held = commitIndex <= durableIndex ? log.term(commitIndex) : undefined
     if (held !== undefined && held !== term) {
       const entry = `entry ${commitIndex} of term ${held}`
-      throw new Violation('R7', `node ${node.id} committed ${entry} while it leads in term ${term}`)
+      throw new Violation('R7', `node ${node.id} committed ${entry} while leader in term ${term}`)
     }
     for (const voters of [confState.voters, confState.votersOutgoing]) {
       const holders = voters.filter((voter) => this.#holds(voter, commitIndex, term))
       if (voters.length === 0 || holders.length > voters.length / 2) continue
-      const disks = `only the disks of [${holders.join(', ')}] of [${voters.join(', ')}] hold it`
+      const disks = `it is on disk only on [${holders.join(', ')}] of the voters [${voters.join(', ')}]`
       throw new Violation('R7', `node ${node.id} committed entry ${commitIndex} of term ${term}: ${disks}`)
     }
   }

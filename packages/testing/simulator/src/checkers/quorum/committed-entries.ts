@@ -49,7 +49,10 @@ export class CommittedEntries implements QuorumRule {
     const known = this.#terms.get(index)
     if (known === undefined) this.#terms.set(index, term)
     else if (known !== term) {
-      throw new Violation('R5', `entry ${index} is committed in term ${known}, and on node ${node.id} in term ${term}`)
+      throw new Violation(
+        'R5',
+        `entry ${index} is committed in term ${known}, but node ${node.id} committed it in term ${term}`
+      )
     }
   }
 
@@ -63,7 +66,7 @@ export class CommittedEntries implements QuorumRule {
     const committed = this.#terms.get(end)
     const held = end <= now.durableIndex ? log.term(end) : undefined
     if (held === undefined || committed === undefined || held === committed) return
-    const differs = `entry ${end} is committed in term ${committed}, and here of term ${held}`
+    const differs = `entry ${end} is committed in term ${committed}, but has term ${held} on this node`
     throw new Violation('R4', `node ${node.id} leads in term ${now.term}: ${differs}`)
   }
 

@@ -8,7 +8,7 @@ export class LeaderAppendOnly implements QuorumRule {
     if (before?.role !== 'leader' || now.role !== 'leader' || before.term !== now.term) return
     if (now.lastIndex >= before.lastIndex) return
     const cut = `from index ${before.lastIndex} to ${now.lastIndex}`
-    throw new Violation('R2', `node ${node.id}, leading in term ${now.term}, cut its log ${cut}`)
+    throw new Violation('R2', `node ${node.id}, leading in term ${now.term}, truncated its log ${cut}`)
   }
 
   written({ node }: Member, { removed }: Written): void {

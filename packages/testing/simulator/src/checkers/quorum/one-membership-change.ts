@@ -16,6 +16,6 @@ export class OneMembershipChange implements QuorumRule {
     const open = log.configsAfter(Math.max(this.#committed, status?.commitIndex ?? 0))
     if (open.length <= 1) return
     const where = open.map(({ index }) => index).join(' and ')
-    throw new Violation('R9', `node ${node.id} holds membership changes at ${where}, and none of them is committed`)
+    throw new Violation('R9', `node ${node.id} has membership changes at ${where}, and none of them is committed`)
   }
 }

@@ -42,7 +42,7 @@ export class ConsumerGroupHistory {
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
-    throw this.violation('C1', `${who} joins in epoch ${epoch}, after epoch ${before} had been given out`)
+    throw this.violation('C1', `${who} joins in epoch ${epoch}, after epoch ${before} had been assigned`)
   }
 
   hasEpoch(epoch: number): void {
@@ -71,13 +71,16 @@ export class ConsumerGroupHistory {
     for (const partition of partitions) {
       const other = owners.get(partition)
       if (other !== undefined && other !== owner) {
-        throw this.violation('C2', `${partition} is of ${other} and of ${owner} in epoch ${epoch}`)
+        throw this.violation('C2', `${partition} is owned by both ${other} and ${owner} in epoch ${epoch}`)
       }
       owners.set(partition, owner)
       for (const { name, owned, lease, ownedSinceMs = 0 } of this.holders) {
         if (name === holder.name || !owned.has(partition)) continue
         if (lease.nodeId !== nodeId || lease.untilMs <= nowMs || ownedSinceMs > sentMs) continue
-        throw this.violation('C2', `${partition} is given to ${holder.name} in epoch ${epoch}, while ${name} has it`)
+        throw this.violation(
+          'C2',
+          `${partition} is assigned to ${holder.name} in epoch ${epoch}, while ${name} still owns it`
+        )
       }
     }
   }

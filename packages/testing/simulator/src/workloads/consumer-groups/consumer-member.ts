@@ -119,8 +119,9 @@ export class ConsumerMember implements Holder {
     const falls = (share: number): boolean => (left -= share) < 0
     if (falls(STEPS.commit)) return this.#commit()
     if (falls(STEPS.read)) return this.#read()
-    if (falls(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is over')
-    if (falls(STEPS.strangerCommit)) return this.#commit({ memberId: `${this.#memberId}-stranger` }, 'it is no member')
+    if (falls(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is stale')
+    if (falls(STEPS.strangerCommit))
+      return this.#commit({ memberId: `${this.#memberId}-stranger` }, 'it is not a member')
     if (falls(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_FOR_A_WHILE)
     if (falls(STEPS.crash)) {
       this.#counts.consumerCrashes++

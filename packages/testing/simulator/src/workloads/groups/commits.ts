@@ -84,7 +84,7 @@ export class Commits {
 
   #regress(offset: number, last: CommitAttempt | undefined): Violation {
     const attempt = this.#attempts[offset - 1]
-    const what = attempt === undefined ? `offset ${offset}, which nobody committed,` : describe(attempt)
+    const what = attempt === undefined ? `offset ${offset}, which was never committed,` : describe(attempt)
     const known = last === undefined ? 'nothing was committed' : `${describe(last)} counts`
     return new Violation('C3', `${this.#name}: ${what} is read, though ${known}`)
   }

@@ -38,7 +38,7 @@ export class GroupHistory {
     const { leader, before } = options
     const known = this.#leaders.get(generation)
     if (known !== undefined && known !== leader) {
-      throw this.#violation('C1', `generation ${generation} is of leader ${known} and of ${leader}`)
+      throw this.#violation('C1', `generation ${generation} has two leaders, ${known} and ${leader}`)
     }
     if (generation <= before) throw this.#violation('C1', `generation ${generation} is stored after ${before}`)
     this.#leaders.set(generation, leader)
@@ -52,7 +52,7 @@ export class GroupHistory {
     for (const partition of partitions) {
       const owner = owners.get(partition)
       if (owner !== undefined && owner !== memberId) {
-        const message = `${partition} is of ${owner} and of ${memberId} in generation ${generation}`
+        const message = `${partition} is owned by both ${owner} and ${memberId} in generation ${generation}`
         throw this.#violation('C2', message)
       }
       owners.set(partition, memberId)

@@ -166,7 +166,7 @@ export const EXPECTED_CODES = {
 /** Throws a Violation of B24 when a well-behaved client must not get this code. `where` says who asked for what. */
 export function checkCode(api: keyof typeof EXPECTED_CODES, code: number, where: string): void {
   if (EXPECTED_CODES[api].has(code)) return
-  throw new Violation('B24', `${where}: ${api} was answered with ${errorInfo(code).name} (${code})`)
+  throw new Violation('B24', `${where}: ${api} returned ${errorInfo(code).name} (${code})`)
 }
 
 export function checkMetadataCodes(where: string, { topics }: MetadataResponse): void {

@@ -26,7 +26,10 @@ export class LogHistory {
   gotProducerId(producerId: number, producer: string): void {
     const before = this.#producerIds.get(producerId)
     if (producerId < 0 || before !== undefined) {
-      throw new Violation('T1', `producer id ${producerId} is given to ${producer}, after ${before ?? 'nobody'}`)
+      throw new Violation(
+        'T1',
+        `producer id ${producerId} is assigned to ${producer}, but was already assigned to ${before ?? 'nobody'}`
+      )
     }
     this.#producerIds.set(producerId, producer)
   }

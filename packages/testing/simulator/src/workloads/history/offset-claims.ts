@@ -74,7 +74,7 @@ export class OffsetClaims {
   highWatermark(asked: AskedEnd, { leaderEpoch, claimed, who }: Claim): void {
     const before = asked.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {
-      const message = `${this.#name}: ${who} got the end ${claimed} in leader epoch ${leaderEpoch}, after ${before} in the same epoch`
+      const message = `${this.#name}: ${who} got end offset ${claimed} in leader epoch ${leaderEpoch}, after ${before} in the same epoch`
       throw new Violation('P12', message)
     }
     this.#ends.set(leaderEpoch, Math.max(claimed, this.#ends.get(leaderEpoch) ?? 0))
@@ -88,7 +88,7 @@ export class OffsetClaims {
         if (epoch === undefined || epoch > leaderEpoch) continue
         throw new Violation(
           'P12',
-          `${this.#name}: ${who} got the end ${claimed} in leader epoch ${leaderEpoch}, though offset ${end - 1} had been acknowledged in epoch ${epoch} before it asked`
+          `${this.#name}: ${who} got end offset ${claimed} in leader epoch ${leaderEpoch}, though offset ${end - 1} had been acknowledged in epoch ${epoch} before the request`
         )
       }
     }

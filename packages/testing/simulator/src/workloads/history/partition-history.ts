@@ -84,7 +84,7 @@ export class PartitionHistory {
   failed(send: Send, errorCode: number): void {
     if (!REFUSALS.has(errorCode)) return
     send.possible--
-    this.#checkPlaces(send, `an attempt was refused with ${errorInfo(errorCode).name}`)
+    this.#checkPlaces(send, `an attempt was rejected with ${errorInfo(errorCode).name}`)
   }
 
   /** An attempt was acknowledged. */
@@ -108,7 +108,7 @@ export class PartitionHistory {
     for (const header of batchesOf(records)) {
       const { baseOffset, lastOffset } = header
       const contains = first ? baseOffset <= next && lastOffset >= next : baseOffset === next
-      if (!contains) throw this.#violation('poll-skip', `asked for offset ${next} and got ${baseOffset}-${lastOffset}`)
+      if (!contains) throw this.#violation('poll-skip', `requested offset ${next} and got ${baseOffset}-${lastOffset}`)
       if (lastOffset >= options.highWatermark) {
         const message = `offset ${lastOffset} is served with a high watermark of ${options.highWatermark}`
         throw this.#violation('P13', message)
@@ -130,7 +130,7 @@ export class PartitionHistory {
       throw this.#violation('P13', `offset ${baseOffset} was served as ${was}, now as ${this.#describe(header, view)}`)
     }
     const send = this.#sends.find(view)
-    if (send === undefined) throw this.#violation('S1', `offset ${baseOffset} holds ${this.#describe(header, view)}`)
+    if (send === undefined) throw this.#violation('S1', `offset ${baseOffset} contains ${this.#describe(header, view)}`)
     this.#bases.set(header.lastOffset, baseOffset)
     this.#served.set(baseOffset, { send, header, bytes: Buffer.from(view) })
     this.#own(send, baseOffset, 'P13')
@@ -142,7 +142,7 @@ export class PartitionHistory {
 
   #describe(header: BatchHeader, view: Buffer): string {
     const send = this.#sends.find(view)
-    const what = send === undefined ? `a batch of ${header.sizeBytes} bytes that nobody sent` : describeSend(send)
+    const what = send === undefined ? `a batch of ${header.sizeBytes} bytes that no producer sent` : describeSend(send)
     return `${what} in leader epoch ${header.leaderEpoch}`
   }
 
@@ -151,7 +151,10 @@ export class PartitionHistory {
     for (let offset = baseOffset; offset < baseOffset + send.recordCount; offset++) {
       const owner = this.#owners.get(offset)
       if (owner !== undefined && owner !== send) {
-        throw this.#violation(invariant, `offset ${offset} is of ${describeSend(owner)} and of ${describeSend(send)}`)
+        throw this.#violation(
+          invariant,
+          `offset ${offset} belongs to both ${describeSend(owner)} and ${describeSend(send)}`
+        )
       }
       this.#owners.set(offset, send)
     }

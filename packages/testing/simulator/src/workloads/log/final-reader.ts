@@ -76,7 +76,7 @@ class FinalReader {
     const end = history.claims.ask()
     const receive = (response: ListOffsetsResponse | undefined): void => {
       const answer = response?.topics[0]?.partitions[0]
-      if (answer === undefined) return this.#retry('the leader did not say where it ends')
+      if (answer === undefined) return this.#retry('the leader did not return the end offset')
       checkCode('ListOffsets', answer.errorCode, `${this.#client.name}, ${history.name}`)
       if (answer.errorCode !== ErrorCode.NONE) return this.#retry(`ListOffsets failed with ${answer.errorCode}`)
       history.claims.answer(end, { leaderEpoch, claimed: answer.offset, who: this.#client.name })
@@ -104,12 +104,13 @@ class FinalReader {
     }
     const receive = (response: FetchResponse | undefined): void => {
       const data = response?.responses[0]?.partitions[0]
-      if (response === undefined || data === undefined) return this.#retry('the leader did not answer')
+      if (response === undefined || data === undefined) return this.#retry('the leader did not respond')
       checkCode('FetchTop', response.errorCode, this.#client.name)
       checkCode('Fetch', data.errorCode, `${this.#client.name}, ${history.name}`)
       advance(position, was, data)
       if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#start = position.offset
-      if (position.offset === fetchOffset) return this.#retry(`Fetch brought nothing, with code ${data.errorCode}`)
+      if (position.offset === fetchOffset)
+        return this.#retry(`Fetch returned no records, with error code ${data.errorCode}`)
       this.#next()
     }
     this.#client.request(leaderId, { api: FetchApi, version: 13, message }, (response) =>

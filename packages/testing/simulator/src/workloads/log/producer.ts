@@ -210,7 +210,7 @@ export class Producer {
     const topic = responses.find((one) => view.topicName({ topic: one.name, topicId: one.topicId }) === history.topic)
     const answer = topic?.partitionResponses.find(({ index }) => index === history.index)
     if (answer !== undefined) return answer
-    throw new Violation('B24', `${name}: Produce of ${history.name} is not answered in the response`)
+    throw new Violation('B24', `${name}: ${history.name} is missing from the Produce response`)
   }
 
   #receive(
@@ -249,7 +249,7 @@ export class Producer {
     const { history } = queue
     const { send } = batch
     const what = `${history.name}: ${describeSend(send)} is out of order`
-    if (this.#options.kind !== 'idempotent') throw new Violation('B24', `${what}, and has no sequence`)
+    if (this.#options.kind !== 'idempotent') throw new Violation('B24', `${what}, but has no sequence number`)
     if (first && !isOvertaken(queue, batch))
       throw new Violation('T1', `${what}, though all batches before it had been acknowledged`)
   }

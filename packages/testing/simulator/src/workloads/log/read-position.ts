@@ -55,7 +55,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   if (logStartOffset > history.deletions.most) {
     throw new Violation(
       'P15',
-      `${where} is told that the log starts at ${logStartOffset}, where nobody deleted so much`
+      `${where} is told that the log starts at ${logStartOffset}, but no client deleted records up to there`
     )
   }
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {

@@ -120,8 +120,8 @@ export class RecordDeleter {
     checkCode('DeleteRecords', errorCode, `${this.client.name}, ${name}`)
     if (errorCode !== ErrorCode.NONE) return false
     if (lowWatermark < offset || lowWatermark > deletions.most) {
-      const range = `asked for ${offset}, and nobody for more than ${deletions.asked}`
-      throw new Violation('P15', `${name}: ${this.client.name}, who ${range}, is told of ${lowWatermark}`)
+      const range = `requested ${offset} (the highest request was ${deletions.asked})`
+      throw new Violation('P15', `${name}: ${this.client.name}, which ${range}, got low watermark ${lowWatermark}`)
     }
     deletions.done = Math.max(deletions.done, lowWatermark)
     this.counts.deleted++

@@ -176,7 +176,8 @@ export class Mover {
       const placed = await this.#ask(nodeId)
       if (moving !== undefined && placed !== undefined) {
         const [first] = moving.topics
-        if (first !== undefined) throw new Violation('P17', `node ${nodeId}: partitions of ${first.name} still move`)
+        if (first !== undefined)
+          throw new Violation('P17', `node ${nodeId}: partitions of ${first.name} are still being reassigned`)
         return this.#checkPlaces(nodeId, placed)
       }
       await this.#process.pause()
@@ -188,7 +189,7 @@ export class Mover {
       const aims = this.#partitions.get(`${topic}-${index}`)?.aims
       if (aims === undefined || aims.allows(replicas)) continue
       const where = `node ${nodeId} has ${topic}-${index} on [${replicas.join()}]`
-      throw new Violation('P17', `${where}, which was to be on ${aims.describe()}`)
+      throw new Violation('P17', `${where}, but it should be on ${aims.describe()}`)
     }
   }
 }
@@ -201,7 +202,8 @@ function codeOf(
   const ofTopic = response.responses.find(({ name }) => name === topic)
   const answer = ofTopic?.partitions.find(({ partitionIndex }) => partitionIndex === index)
   const code = response.errorCode === ErrorCode.NONE ? answer?.errorCode : response.errorCode
-  if (code === undefined) throw new Violation('B24', `AlterPartitionReassignments has no answer for ${topic}-${index}`)
+  if (code === undefined)
+    throw new Violation('B24', `the AlterPartitionReassignments response is missing ${topic}-${index}`)
   const where = `${topic}-${index} to [${String(replicas)}] (${answer?.errorMessage})`
   checkCode('AlterPartitionReassignments', code, where)
   return code

@@ -87,7 +87,7 @@ export function mayHave({ acknowledgements }: Delivery, wanted: Verdict): boolea
 
 export function describeDelivery({ offset, count, leaderEpoch, fetch }: Delivery): string {
   const when = `between ${timeOf(fetch.askedMs)} and ${timeOf(fetch.answeredMs)}`
-  return `offset ${offset} (try ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
+  return `offset ${offset} (attempt ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
 }
 
 /** The time of day, which in the simulator is the time since the run began. */

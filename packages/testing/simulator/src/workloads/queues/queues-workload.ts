@@ -163,7 +163,7 @@ class QueuesWorkload implements Workload {
       if (left === '') return
       if (left !== last.left) last = { left, sinceMs: operator.nowMs }
       if (operator.nowMs - last.sinceMs > PATIENCE_MS) {
-        throw new Violation('Q10', `nothing moves for ${PATIENCE_MS / 1000} s: ${left}`)
+        throw new Violation('Q10', `no progress for ${PATIENCE_MS / 1000} s: ${left}`)
       }
     }
   }

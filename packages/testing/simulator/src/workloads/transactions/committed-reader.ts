@@ -94,7 +94,10 @@ export class CommittedReader {
       throw log.violation('B32', `${this.#process.name}, at offset ${this.offset}, is out of range`)
     }
     if (data.divergingEpoch.endOffset >= 0) {
-      throw log.violation('P13', `${this.#process.name}, at offset ${this.offset}, is told that what it read is gone`)
+      throw log.violation(
+        'P13',
+        `${this.#process.name}, at offset ${this.offset}, is told that records it has read were truncated`
+      )
     }
     return data
   }

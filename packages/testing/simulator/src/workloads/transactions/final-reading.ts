@@ -26,7 +26,7 @@ async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel
     }
     await process.backOff()
   }
-  throw log.violation('L1', 'its leader does not say where it ends')
+  throw log.violation('L1', 'its leader does not return the end offset')
 }
 
 /** T7: what nobody ends is ended by the coordinators before `deadlineMs`. */
@@ -41,7 +41,7 @@ export async function waitUntilEnded(
       const end = await endOf(process, log, 0)
       if (stable === end) break
       if (process.nowMs > deadlineMs) {
-        throw log.violation('T7', `a transaction that nobody ended holds the last stable offset at ${stable} of ${end}`)
+        throw log.violation('T7', `an unfinished transaction holds the last stable offset at ${stable} of ${end}`)
       }
       await process.sleep(LOOK_MS)
     }

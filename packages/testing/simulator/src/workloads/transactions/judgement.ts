@@ -74,7 +74,7 @@ export function judgeTransactions(
     }
     for (const { log, send } of sends) {
       if (send.ackedAt !== undefined && send.places.length === 0) {
-        throw new Violation('P3', `${log.name} is without ${describeSend(send)} of ${who}`)
+        throw new Violation('P3', `${log.name} is missing ${describeSend(send)} of ${who}`)
       }
     }
     const isCommitted = [...ends.values()].includes(true)
@@ -83,7 +83,8 @@ export function judgeTransactions(
       throw new Violation('T4', `${who} is ${list.join(', ')}`)
     }
     if (outcome === 'aborted' && isCommitted) throw new Violation('T4', `${who} is committed`)
-    if (outcome === 'committed' && !isCommitted) throw new Violation('T4', `${who} is not committed in the end`)
+    if (outcome === 'committed' && !isCommitted)
+      throw new Violation('T4', `${who} is not committed at the end of the run`)
     if (isCommitted) committed.add(transaction)
   }
   return committed
@@ -92,11 +93,14 @@ export function judgeTransactions(
 /** T6: readers took what is committed, and passed over nothing of it. */
 export function judgeView(log: TransactionLog, view: CommittedView, { committed }: LogVerdict): void {
   for (const offset of view.taken) {
-    if (!committed.has(offset)) throw new Violation('T6', `${log.name}: offset ${offset} was read, and is aborted`)
+    if (!committed.has(offset)) throw new Violation('T6', `${log.name}: offset ${offset} was read, but is aborted`)
   }
   for (const offset of view.passedOver) {
     if (committed.has(offset)) {
-      throw new Violation('T6', `${log.name}: readers were told that offset ${offset} is aborted, and it is committed`)
+      throw new Violation(
+        'T6',
+        `${log.name}: consumers were told that offset ${offset} is aborted, but it is committed`
+      )
     }
   }
 }
@@ -130,7 +134,7 @@ export function judgeCopy(
     if (send === undefined) continue
     for (let offset = base; offset <= send.header.lastOffset && offset < committedOffset; offset++) {
       if (copied.has(offset)) continue
-      throw new Violation('T8', `${input.name}: offset ${offset} is not copied, and ${committedOffset} is committed`)
+      throw new Violation('T8', `${input.name}: offset ${offset} is not copied, but ${committedOffset} is committed`)
     }
   }
 }

@@ -30,5 +30,5 @@ export async function commitOnce(
     else if (end === 'fenced') await client.initialize()
     await process.pause()
   }
-  throw new Violation('L1', `${producer.transactionalId}: no transaction is committed after healing`)
+  throw new Violation('L1', `${producer.transactionalId}: no transaction commits after the faults have ended`)
 }

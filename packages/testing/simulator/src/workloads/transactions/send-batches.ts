@@ -100,7 +100,7 @@ async function sendOnce(
     const answer = response.responses
       .find((topic) => view.topicName({ topic: topic.name, topicId: topic.topicId }) === log.topic)
       ?.partitionResponses.find(({ index }) => index === log.index)
-    if (answer === undefined) throw log.violation('B24', `${describeSend(send)} is not answered in the response`)
+    if (answer === undefined) throw log.violation('B24', `${describeSend(send)} is missing from the response`)
     const { leaderId } = answer.currentLeader
     if (leaderId >= 0) view.hint(log.topic, log.index, answer.currentLeader)
     if (answer.errorCode === ErrorCode.INVALID_TIMESTAMP) client.clockRefuses = true
@@ -124,7 +124,7 @@ function judge(
     return 'done'
   }
   if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-    throw log.violation('T1', `${describeSend(send)} is out of order; all before it were acknowledged`)
+    throw log.violation('T1', `${describeSend(send)} is out of order, though all earlier batches were acknowledged`)
   }
   return ABORTS.has(errorCode) ? 'abort' : 'done'
 }

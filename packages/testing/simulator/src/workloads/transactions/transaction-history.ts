@@ -64,7 +64,10 @@ export class TransactionHistory {
     if (asked !== takeover || unanswered > 0) return
     // Who asked before this producer may have got the answer after it.
     if (isOlder(identity, this.#newest.get(transactionalId)!)) return
-    throw new Violation('T2', `${describeTransaction(transaction)} is fenced, and nobody else asked for its producer`)
+    throw new Violation(
+      'T2',
+      `${describeTransaction(transaction)} is fenced, although no other producer used its transactional id`
+    )
   }
 
   /** InitProducerId has given a transactional id this producer: an epoch that it gave before never comes again (T2). */
@@ -85,7 +88,7 @@ export class TransactionHistory {
   accepted(transaction: Transaction, what: string, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore === undefined || !isOlder(transaction.identity, fencedBefore)) return
     const who = describeTransaction(transaction)
-    throw new Violation('T2', `${what} of ${who} is accepted, after ${describe(fencedBefore)} had been given out`)
+    throw new Violation('T2', `${what} of ${who} is accepted, after ${describe(fencedBefore)} had been assigned`)
   }
 }
 

@@ -57,7 +57,7 @@ export class TransactionLog {
     for (const header of batchesOf(records)) {
       const { baseOffset, lastOffset } = header
       const follows = items.length === 0 ? baseOffset <= next && lastOffset >= next : baseOffset === next
-      if (!follows) throw this.violation('poll-skip', `asked for offset ${next} and got ${baseOffset}-${lastOffset}`)
+      if (!follows) throw this.violation('poll-skip', `requested offset ${next} and got ${baseOffset}-${lastOffset}`)
       if (lastOffset >= limit) {
         const invariant = limitName === 'last stable offset' ? 'T3' : 'P13'
         throw this.violation(invariant, `offset ${lastOffset} is served with a ${limitName} of ${limit}`)
@@ -78,7 +78,7 @@ export class TransactionLog {
     const known = this.#served.get(baseOffset)
     if (known !== undefined) {
       if (known.bytes.equals(view)) return known.item
-      throw this.violation('P13', `offset ${baseOffset} was served before with other bytes`)
+      throw this.violation('P13', `offset ${baseOffset} was previously served with different bytes`)
     }
     const item = this.#itemOf(header, view)
     this.#served.set(baseOffset, { item, bytes: Buffer.from(view) })
@@ -93,11 +93,11 @@ export class TransactionLog {
     if (!isControl(header.attributes)) {
       const send = this.#sends.find(view)
       if (send !== undefined) return { type: 'data', header, send }
-      throw this.violation('S1', `offset ${header.baseOffset} holds a batch that nobody sent`)
+      throw this.violation('S1', `offset ${header.baseOffset} contains a batch that no producer sent`)
     }
     const [record] = recordsOf(view, { decompressedBytesMax: view.length })
     const type = controlRecordTypeOf(record?.key ?? null)
-    if (type === undefined) throw this.violation('S1', `offset ${header.baseOffset} holds an unknown control record`)
+    if (type === undefined) throw this.violation('S1', `offset ${header.baseOffset} contains an unknown control record`)
     return { type: 'marker', header, commits: type === ControlRecordType.COMMIT }
   }
 

@@ -122,11 +122,13 @@ class TransactionsWorkload implements Workload {
     const reader = new CommittedReader(process, { log, view, maxWaitMs: READER_WAIT_MS })
     const last = Math.max(-1, ...committed)
     for (let pollsLeft = 200; reader.offset <= last; pollsLeft--) {
-      if (pollsLeft === 0) throw log.violation('L1', `readers of committed data get nothing from ${reader.offset} on`)
+      if (pollsLeft === 0)
+        throw log.violation('L1', `read_committed consumers get no records from ${reader.offset} onward`)
       await reader.poll()
     }
     for (const offset of committed) {
-      if (!view.taken.has(offset)) throw log.violation('T6', `readers do not get offset ${offset}, which is committed`)
+      if (!view.taken.has(offset))
+        throw log.violation('T6', `consumers do not get offset ${offset}, which is committed`)
     }
     return view
   }

@@ -78,7 +78,7 @@ export class ShareSession {
       })
     )
     if (habits.exact && held.length > message.maxRecords) {
-      throw new Violation('Q8', `${fetch.worker} asks for ${message.maxRecords} records and gets ${held.length}`)
+      throw new Violation('Q8', `${fetch.worker} requested ${message.maxRecords} records and got ${held.length}`)
     }
     if (held.length > 0) onStep('delivered', nodeId)
     return held
@@ -171,7 +171,7 @@ export class ShareSession {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const record = records.get(offset)
         if (record === undefined && isWhole) {
-          throw history.violation('Q8', `${fetch.worker} gets the lock of offset ${offset} without a record`)
+          throw history.violation('Q8', `${fetch.worker} acquired offset ${offset} without a record`)
         }
         const delivery = { offset, count, leaderEpoch: currentLeader.leaderEpoch, fetch, record, acknowledgements: [] }
         history.round.deliveries.push(delivery)

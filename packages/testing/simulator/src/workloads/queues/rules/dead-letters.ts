@@ -27,7 +27,7 @@ export function judgeDeadLetters(evidence: Evidence): void {
       const fail = (what: string): never => {
         throw history.violation('Q9', `the dead letter with ${contentOf(letter)} ${what}`)
       }
-      const record = evidence.records.get(offset) ?? fail('is of no record')
+      const record = evidence.records.get(offset) ?? fail('matches no record')
       const fault = faultOf(evidence, letter, record)
       if (fault !== undefined) fail(fault)
       const hasCause = rounds.some(({ mayRestart, tries }) => {
@@ -36,17 +36,18 @@ export function judgeDeadLetters(evidence: Evidence): void {
         if (isAccepted && !mayRestart && !mayBeDeleted(evidence, record, Infinity)) return false
         return mayHaveDied(evidence, { letter, record, deliveries })
       })
-      if (!hasCause) fail('is of a record that was accepted, or neither rejected nor at the limit nor expired')
+      if (!hasCause)
+        fail('belongs to a record that was accepted, or that was not rejected, at the delivery limit or expired')
     }
   }
 }
 
 function faultOf(evidence: Evidence, letter: LogRecord, record: LogRecord): string | undefined {
   const { deadLetters, readCommitted } = evidence.history.group
-  if (deadLetters === 'none') return 'is of a group without dead letters'
-  if (readCommitted && record.aborted) return 'is of an aborted transaction'
+  if (deadLetters === 'none') return 'belongs to a group without a dead letter topic'
+  if (readCommitted && record.aborted) return 'belongs to an aborted transaction'
   if (said(letter, 'topic') !== queueTopics.jobs) return 'names another topic'
-  if (said(letter, 'message') === undefined) return 'does not say why'
+  if (said(letter, 'message') === undefined) return 'has no reason'
   const content = contentOf({ ...letter, headers: letter.headers.filter(({ key }) => !key.startsWith(PREFIX)) })
   const expected = contentOf(deadLetters === 'copies' ? record : NO_CONTENT)
   const isTooLate = content === contentOf(NO_CONTENT) && mayBeDeleted(evidence, record, Infinity)

@@ -8,13 +8,13 @@ export function judgeDelivery(evidence: Evidence, delivery: Delivery): void {
   const fail = (invariant: string, what: string): never => {
     throw history.violation(invariant, `${describeDelivery(delivery)} ${what}`)
   }
-  const record = records.get(delivery.offset) ?? fail('Q8', 'is no record of the log')
+  const record = records.get(delivery.offset) ?? fail('Q8', 'is not a record in the log')
   if (delivery.record !== undefined && contentOf(delivery.record) !== contentOf(record)) {
-    fail('Q8', `has ${contentOf(delivery.record)}, and in the log ${contentOf(record)}`)
+    fail('Q8', `has ${contentOf(delivery.record)}, but the log has ${contentOf(record)}`)
   }
-  if (readCommitted && record.aborted) fail('Q8', 'is of an aborted transaction')
-  if (delivery.count < 1) fail('Q4', 'is not counted')
-  if (delivery.count > deliveryLimit) fail('Q3', `is beyond the limit of ${deliveryLimit}`)
+  if (readCommitted && record.aborted) fail('Q8', 'belongs to an aborted transaction')
+  if (delivery.count < 1) fail('Q4', 'has no delivery count')
+  if (delivery.count > deliveryLimit) fail('Q3', `exceeds the limit of ${deliveryLimit}`)
   const untimely = whyUntimely(evidence, delivery, record)
   if (untimely !== undefined) fail('Q7', untimely)
 }
@@ -25,6 +25,6 @@ function whyUntimely(evidence: Evidence, { fetch }: Delivery, record: LogRecord)
   const deliverAtMs = timeHeader(evidence, record, 'deliver-at') ?? -Infinity
   const expiresAtMs = timeHeader(evidence, record, 'expires-at') ?? Infinity
   if (fetch.answeredMs + mostMs < deliverAtMs) return `is due at ${timeOf(deliverAtMs)}`
-  if (fetch.askedMs + leastMs > expiresAtMs) return `has expired at ${timeOf(expiresAtMs)}`
+  if (fetch.askedMs + leastMs > expiresAtMs) return `expired at ${timeOf(expiresAtMs)}`
   return undefined
 }

@@ -16,13 +16,13 @@ export function judgeEnds(evidence: Evidence, endMs: number): void {
     const deliveries = tries.get(offset) ?? []
     const rejected = deliveries.find((one) => confirmed(one, 'reject') !== undefined)
     if (rejected !== undefined && group.deadLetters !== 'none' && !history.round.mayRestart) {
-      throw history.violation('Q9', `${describeDelivery(rejected)} was rejected, and has no dead letter`)
+      throw history.violation('Q9', `${describeDelivery(rejected)} was rejected, but has no dead letter`)
     }
     if (deliveries.some((one) => mayHave(one, 'accept'))) continue
     if (group.deadLetters === 'none' && mayBeDropped(evidence, { record, deliveries, endMs })) continue
     const last = deliveries.at(-1)
     const fate = last === undefined ? 'it was never delivered' : `the last delivery was ${describeDelivery(last)}`
-    throw history.violation('Q1', `offset ${offset} is neither accepted nor dead: ${fate}`)
+    throw history.violation('Q1', `offset ${offset} was neither accepted nor dead-lettered: ${fate}`)
   }
 }
 

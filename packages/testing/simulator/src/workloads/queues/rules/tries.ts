@@ -25,15 +25,15 @@ function judgeNumber(
   const { deliveryLimit } = history.group
   const leaderChanges = new Set(tries.map(({ leaderEpoch }) => leaderEpoch)).size - 1
   if (last.offset < (round.resetTo ?? 0)) {
-    throw history.violation('Q8', `${describeDelivery(last)} is below offset ${round.resetTo} of the reset`)
+    throw history.violation('Q8', `${describeDelivery(last)} is below the reset offset ${round.resetTo}`)
   }
   if (tries.length > deliveryLimit + leaderChanges) {
-    const allowed = `a limit of ${deliveryLimit} and ${leaderChanges} changes of the leader`
+    const allowed = `a limit of ${deliveryLimit} and ${leaderChanges} leader changes`
     throw history.violation('Q3', `offset ${last.offset} is delivered ${tries.length} times, with ${allowed}`)
   }
   if (last.count > seen + history.unansweredFetches) {
-    const known = `${seen} deliveries and ${history.unansweredFetches} fetches without an answer`
-    throw history.violation('Q4', `${describeDelivery(last)} counts more than ${known}`)
+    const known = `${seen} deliveries and ${history.unansweredFetches} fetches without a response`
+    throw history.violation('Q4', `${describeDelivery(last)} has a delivery count higher than ${known}`)
   }
 }
 
