@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { ResetOptions } from '@gregor/admin/groups'
+import type { ResetOptions } from '../commands/groups/reset-offsets.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
 
@@ -11,7 +11,7 @@ export function addGroups(program: Command): void {
   )
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
     (options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/groups')).listGroups(session))
+      onCluster(options, async (session) => (await import('../commands/groups/list.ts')).list(session))
   )
   clusterCommand(groups, 'describe', 'show members, their partitions, and the lag in records and time')
     .argument('<group...>')
@@ -20,13 +20,13 @@ export function addGroups(program: Command): void {
       onCluster(options, async (session) =>
         options.history === true
           ? (await import('@gregor/admin/groups')).describeHistories(session, ids)
-          : (await import('@gregor/admin/groups')).describeGroups(session, ids)
+          : (await import('../commands/groups/describe.ts')).describe(session, ids)
       )
     )
   clusterCommand(groups, 'delete', 'delete groups without members, with their offsets')
     .argument('<group...>')
     .action((ids: readonly string[], options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/groups')).deleteGroups(session, ids))
+      onCluster(options, async (session) => (await import('../commands/groups/delete.ts')).deleteAll(session, ids))
     )
   clusterCommand(groups, 'reset-offsets', 'show new offsets for a group without members, and set them with --execute')
     .argument('<group>')
@@ -46,7 +46,7 @@ export function addGroups(program: Command): void {
     .option('--execute', 'set the offsets')
     .action((group: string, options: ClusterOptions & ResetOptions) =>
       onCluster(options, async (session) =>
-        (await import('@gregor/admin/groups')).resetOffsets(session, group, options)
+        (await import('../commands/groups/reset-offsets.ts')).reset(session, group, options)
       )
     )
 }

@@ -1,42 +1,63 @@
-import { duration } from '@gregor/base/format'
 import { byPlace, partitionText } from '@gregor/client'
-import type { Session } from '../session.ts'
-import { table } from '../format/table.ts'
-import type { Report } from '../report.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import { committedOffsets } from './committed.ts'
-import { describeShareGroup } from './describe-share.ts'
-import { type PartitionLag, lagOf, totalLag } from './lag.ts'
-import { groupText } from './group-text.ts'
-import { type GroupMember, groupState } from './state.ts'
+import { describeShareOffsets, membersAt, sharePartitionFields } from './describe-share.ts'
+import { type PartitionLag, partitionLagFields, partitionLags, totalLag } from './lag.ts'
+import { withLagSeconds } from './lag-seconds.ts'
+import { shareOffsets } from './share-offsets.ts'
+import { type GroupMember, groupState, groupStateFields } from './state.ts'
 
-/** A partition with a committed offset or an assigned member. */
-interface DescribedPartition extends Omit<PartitionLag, 'committedOffset'> {
-  readonly committedOffset: number | null
-  /** The member to which it is assigned. */
-  readonly member: string | null
-}
+const consumerPartition = s.object({
+  ...partitionLagFields,
+  committedOffset: s.nullable(s.integer()),
+  member: s.nullable(s.string('The member that the partition is assigned to.'))
+})
 
-/** `gregor groups describe GROUP...`. */
-export async function describeGroups(session: Session, ids: readonly string[]): Promise<Report> {
-  const groups: Report[] = []
-  for (const id of new Set(ids)) groups.push(await describeGroup(session, id))
-  return { json: { groups: groups.map(({ json }) => json) }, text: groups.map(({ text }) => text).join('\n\n') }
-}
+type DescribedPartition = s.Infer<typeof consumerPartition>
 
-async function describeGroup(session: Session, id: string): Promise<Report> {
-  const { cluster, clock, pause } = session
-  const coordinator = await cluster.coordinator(id, pause)
-  const state = await groupState(coordinator, id)
-  if (state.type === 'share') return describeShareGroup(session, coordinator, state)
-  const lags = await lagOf(cluster, clock, await committedOffsets(coordinator, id))
-  const partitions = withMembers(lags, state.members)
-  const group = { ...state, partitions, totalLag: totalLag(lags) }
-  return { json: group, text: groupText(group, partitionsTable(partitions)) }
-}
+const sharePartition = s.object({ ...sharePartitionFields, members: s.array(s.string()) })
+
+export const describeGroup = operation({
+  name: 'groups describe',
+  summary: 'Describes the members, assignments and lag of a group. The lag in seconds also needs Read on the topic.',
+  route: 'GET /groups/{group}',
+  permission: { group: 'Describe', topic: 'Describe' },
+  input: s.object({ group: s.string('The group id.') }),
+  result: s.union([
+    s.object({
+      ...groupStateFields,
+      type: s.oneOf(['classic', 'consumer']),
+      partitions: s.array(consumerPartition),
+      totalLag: s.integer()
+    }),
+    s.object({
+      ...groupStateFields,
+      type: s.oneOf(['share']),
+      partitions: s.array(sharePartition),
+      totalLag: s.integer()
+    })
+  ]),
+  async run(session, { group }) {
+    const { cluster, pause } = session
+    const coordinator = await cluster.coordinator(group, pause)
+    const state = await groupState(coordinator, group)
+    const { type, members } = state
+    if (type === 'share') {
+      const lags = await describeShareOffsets(session, await shareOffsets(coordinator, group))
+      const partitions = lags.map((lag) => ({ ...lag, members: membersAt(members, lag).map(({ id }) => id) }))
+      return { ...state, type, partitions, totalLag: totalLag(lags) }
+    }
+    const [lags = []] = await withLagSeconds(session, [
+      await partitionLags(cluster, await committedOffsets(coordinator, group))
+    ])
+    return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags) }
+  }
+})
 
 const withoutOffset = { committedOffset: null, endOffset: null, stableOffset: null, lag: null, lagSeconds: null }
 
-/** The partitions in which a group has an offset or a member, in order. */
+/** The sorted partitions that have a committed offset or an assigned member. */
 export function withMembers(lags: readonly PartitionLag[], members: readonly GroupMember[]): DescribedPartition[] {
   const described = new Map<string, DescribedPartition>(
     lags.map((lag) => [partitionText(lag), { ...lag, member: null }])
@@ -48,20 +69,4 @@ export function withMembers(lags: readonly PartitionLag[], members: readonly Gro
         described.set(name, { topic, partition, ...withoutOffset, ...described.get(name), member: id })
       }
   return [...described.values()].toSorted(byPlace)
-}
-
-/** While a transaction is open, the last stable offset counts as the end. */
-function partitionsTable(partitions: readonly DescribedPartition[]): string {
-  return table(
-    ['topic', 'partition', 'committed', 'end', 'lag', 'behind by', 'member'],
-    partitions.map(({ topic, partition, committedOffset, endOffset, stableOffset, lag, lagSeconds, member }) => [
-      topic,
-      partition,
-      committedOffset,
-      stableOffset === endOffset ? endOffset : `${endOffset ?? '-'} (stable ${stableOffset ?? '-'})`,
-      lag,
-      lagSeconds === null ? null : duration(lagSeconds * 1000),
-      member
-    ])
-  )
 }

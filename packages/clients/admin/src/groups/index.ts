@@ -1,3 +1,4 @@
+export { allGroups, type ListedGroup } from './all-groups.ts'
 export {
   commitOffsets,
   type CommittedOffset,
@@ -5,25 +6,28 @@ export {
   fetchCommitted,
   noMember,
   offsetsByPartition,
-  offsetsOfGroups,
   sendCommit
 } from './committed.ts'
-export { deleteGroups } from './delete.ts'
-export { describeGroups, withMembers } from './describe.ts'
+export { deleteGroup } from './delete.ts'
+export { describeGroup, withMembers } from './describe.ts'
 export { describeHistories, type GroupHistory } from './history.ts'
 export {
+  groupLags,
   isBehind,
-  lagInRecords,
+  type LagSummary,
+  lagSummary,
   logEnds,
   type PartitionLag,
-  positionText,
+  partitionLags,
+  shareLags,
   totalLag,
-  unreadTimes,
-  withSeconds
+  worstFirst
 } from './lag.ts'
-export { allGroups, type ListedGroup, listGroups } from './list.ts'
+export { type UnreadTimes, withLagSeconds } from './lag-seconds.ts'
+export { mapInSlices } from './map-in-slices.ts'
+export { listGroups } from './list.ts'
 export { type OffsetChange, offsetChanges, type OffsetTarget } from './offset-target.ts'
 export { firstRecord, firstTimestamp, recordsAt } from './records-at.ts'
-export { namedPartitions, resetOffsets, type ResetOptions } from './reset-offsets.ts'
-export { alterShareOffsets, offsetsOfShareGroups, type ShareOffset, shareOffsets, startsIn } from './share-offsets.ts'
+export { namedPartitions, resetOffsets } from './reset-offsets.ts'
+export { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
 export { findAnyGroup, findGroup, findShareGroup, type GroupMember, type GroupState } from './state.ts'

@@ -1,7 +1,10 @@
-import type { Clock } from '@gregor/base'
 import {
+  answerText,
+  atBrokers,
   atLeaders,
+  checked,
   type Cluster,
+  type Connection,
   listOffsets,
   logPlace,
   type OffsetAnswer,
@@ -9,103 +12,180 @@ import {
   type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import type { CommittedOffset } from './committed.ts'
-import { firstTimestamp, recordsAt } from './records-at.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
+import { allGroups, type ListedGroup } from './all-groups.ts'
+import { type CommittedOffset, offsetsOfGroups } from './committed.ts'
+import { mapInSlices } from './map-in-slices.ts'
+import { offsetsOfShareGroups, type ShareOffset } from './share-offsets.ts'
 
-export interface PartitionLag {
-  readonly topic: string
-  readonly partition: number
-  readonly committedOffset: number
-  /** Null while the partition has no leader, or when its topic was deleted. */
-  readonly endOffset: number | null
-  /** The last stable offset: before the end while a transaction is open. */
-  readonly stableOffset: number | null
-  /** Records from the committed to the last stable offset: what the group could have read in any isolation level. */
-  readonly lag: number | null
-  /**
-   * Age of the oldest unread record, by its timestamp and the clock of this machine; 0 without a lag, null when it is unknown.
-   */
-  readonly lagSeconds: number | null
+export const partitionLagFields = {
+  topic: s.string(),
+  partition: s.integer(),
+  committedOffset: s.integer(),
+  endOffset: s.nullable(s.integer('Null if the partition has no leader, or if its topic was deleted.')),
+  stableOffset: s.nullable(
+    s.integer('The last stable offset, which is less than the end offset while a transaction is open.')
+  ),
+  lag: s.nullable(s.integer('The number of records between the committed offset and the last stable offset.')),
+  lagSeconds: s.nullable(s.integer('The age of the oldest unread record. 0 if there is no lag, null if unknown.'))
 }
 
-/** The lag of a group in each partition. */
-export async function lagOf(
-  cluster: Cluster,
-  clock: Clock,
-  committed: readonly CommittedOffset[]
-): Promise<PartitionLag[]> {
-  const ends = await logEnds(cluster, committed)
-  const lags = committed.map((offset) => lagInRecords(offset, ends))
-  const times = await unreadTimes(cluster, lags.filter(isBehind))
-  return lags.map((lag) => withSeconds(lag, times.get(positionText(lag)), clock.wallMs()))
-}
+export type PartitionLag = s.ObjectOf<typeof partitionLagFields>
 
-/** By `partitionText`. */
-export type LogEnds = ReadonlyMap<string, Pick<PartitionLag, 'endOffset' | 'stableOffset'>>
+/** The end of each partition, keyed by `partitionText`. */
+export type LogEnds = ReadonlyMap<
+  string,
+  Pick<PartitionLag, 'endOffset' | 'stableOffset'> & { readonly errorCode: number }
+>
 
-/** Asks each leader twice, however often a partition is named. The ends of a leader that does not answer are null. */
+/** Sends two requests to each leader, even if partitions are repeated. Omits the partitions of leaders that do not respond. */
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
-  const ends = new Map<string, Pick<PartitionLag, 'endOffset' | 'stableOffset'>>()
+  const ends = new Map<string, NonNullable<ReturnType<LogEnds['get']>>>()
   await atLeaders(cluster, distinct(partitions), async (_, led) => {
-    // In this order, a record that arrives in between does not look like an open transaction.
+    // In this order, a record that arrives between the two requests does not look like an open transaction.
     const latest = await listOffsets(cluster, led, logPlace.latest)
     const stable = await listOffsets(cluster, led, logPlace.latest, { readCommitted: true })
-    for (const [name, answer] of latest) {
-      const [end, stableOffset] = [known(answer), known(stable.get(name))]
-      ends.set(name, { endOffset: end === null ? null : Math.max(end, stableOffset ?? 0), stableOffset })
+    for (const [name, response] of latest) {
+      const [end, stableOffset] = [offsetIn(response), offsetIn(stable.get(name))]
+      const errorCode = stable.get(name)?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE
+      ends.set(name, { endOffset: end === null ? null : Math.max(end, stableOffset ?? 0), stableOffset, errorCode })
     }
   })
   return ends
 }
 
-const distinct = (partitions: readonly TopicPartition[]): TopicPartition[] => [
+export const distinct = (partitions: readonly TopicPartition[]): TopicPartition[] => [
   ...new Map(partitions.map((partition) => [partitionText(partition), partition])).values()
 ]
 
-const known = (answer: OffsetAnswer | undefined): number | null =>
-  answer === undefined || answer.errorCode !== ErrorCode.NONE ? null : answer.offset
+const offsetIn = (response: OffsetAnswer | undefined): number | null =>
+  response?.errorCode === ErrorCode.NONE ? response.offset : null
 
-export function lagInRecords({ topic, partition, offset }: CommittedOffset, ends: LogEnds): PartitionLag {
+/**
+ * The lag in records at each committed offset. If a leader does not report its end offset, the lag is null, or the call fails if
+ * `requireAll` is set.
+ */
+export async function partitionLags(
+  cluster: Cluster,
+  committed: readonly CommittedOffset[],
+  { requireAll = false } = {}
+): Promise<PartitionLag[]> {
+  const ends = await logEnds(cluster, committed)
+  for (const name of requireAll ? committed.map(partitionText) : [])
+    checked(ends.get(name)?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE, `the end offset of ${name}`)
+  return committed.map((offset) => lagAt(offset, ends))
+}
+
+function lagAt({ topic, partition, offset }: CommittedOffset, ends: LogEnds): PartitionLag {
   const { endOffset = null, stableOffset = null } = ends.get(partitionText({ topic, partition })) ?? {}
   const lag = stableOffset === null ? null : Math.max(0, stableOffset - offset)
   return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
 }
 
-/** The sum of the lags that are known. */
+/** The lag of a share group, which its coordinator computes (KIP-1226). Omits partitions that have no start offset. */
+export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
+  offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) =>
+    committedOffset === null
+      ? []
+      : {
+          topic,
+          partition,
+          committedOffset,
+          endOffset: null,
+          stableOffset: null,
+          lag,
+          lagSeconds: lag === 0 ? 0 : null
+        }
+  )
+
+export const isBehind = ({ lag }: Pick<PartitionLag, 'lag'>): boolean => lag !== null && lag > 0
+
+/** The sum of the known lags. */
 export const totalLag = (partitions: readonly Pick<PartitionLag, 'lag'>[]): number =>
   partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0)
 
-export const isBehind = ({ lag }: PartitionLag): boolean => lag !== null && lag > 0
-
-export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`
-
-export function withSeconds(lag: PartitionLag, unreadAtMs: number | undefined, nowMs: number): PartitionLag {
-  if (unreadAtMs === undefined || !isBehind(lag)) return lag
-  return { ...lag, lagSeconds: Math.max(0, Math.round((nowMs - unreadAtMs) / 1000)) }
+export interface LagSummary<Lag extends PartitionLag = PartitionLag> {
+  readonly partitions: readonly Lag[]
+  /** The sum of the known lags, or null if no lag is known. */
+  readonly lag: number | null
+  /** The lag in seconds of the worst partition. */
+  readonly lagSeconds: number | null
+  /** Null if no partition is behind. */
+  readonly worst: Lag | null
 }
 
+type Lag = Pick<PartitionLag, 'lag' | 'lagSeconds'>
+
+export const worstFirst = (a: Lag, b: Lag): number =>
+  (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0) || (b.lag ?? 0) - (a.lag ?? 0)
+
+export function lagSummary<Lag extends PartitionLag>(partitions: readonly Lag[]): LagSummary<Lag> {
+  const [worst] = partitions.filter(({ lag }) => lag !== null).sort(worstFirst)
+  if (worst === undefined) return { partitions, lag: null, lagSeconds: null, worst: null }
+  const lag = totalLag(partitions)
+  return { partitions, lag, lagSeconds: worst.lagSeconds, worst: lag > 0 ? worst : null }
+}
+
+export interface GroupOffsetsLag extends ListedGroup {
+  readonly partitions: readonly PartitionLag[]
+  /** True if the group has offsets and the lag of every partition is known. */
+  readonly isComplete: boolean
+}
+
+/** A coordinator handles a whole request in one iteration of its event loop, so requests must stay small. */
+const GROUPS_PER_REQUEST = 50
+
 /**
- * The timestamp of the oldest unread record by `positionText`; infinity where only markers of transactions are unread. Reads one
- * batch for each, until `bytesMax` are read.
+ * All groups with their lag in records. `unlisted` explains why groups may be absent, and `missing` also explains why offsets may
+ * be absent. The offsets of groups for which `mayDescribe` returns false are not requested.
  */
-export async function unreadTimes(
-  cluster: Cluster,
-  lags: readonly PartitionLag[],
-  { bytesMax = Infinity, timeOf = firstTimestamp } = {}
-): Promise<ReadonlyMap<string, number>> {
-  const times = new Map<string, number>()
-  let bytesLeft = bytesMax
-  await atLeaders(cluster, lags, async (leader, led) => {
-    const starts = await listOffsets(cluster, distinct(led), logPlace.earliest)
-    for (const lag of led) {
-      if (bytesLeft <= 0) return
-      const offset = Math.max(lag.committedOffset, starts.get(partitionText(lag))?.offset ?? 0)
-      const records = await recordsAt(leader, { ...lag, offset })
-      if (records === undefined) continue
-      if (records !== 'end') bytesLeft -= records.bytes.length
-      const timestamp = records === 'end' ? Infinity : timeOf(records)
-      if (timestamp >= 0) times.set(positionText(lag), timestamp)
-    }
+export async function groupLags(
+  session: Session,
+  mayDescribe: (group: string) => boolean = () => true
+): Promise<{ groups: GroupOffsetsLag[]; unlisted: string[]; missing: string[] }> {
+  const { cluster } = session
+  const listed = await allGroups(cluster)
+  const ofKind = (isShare: boolean) =>
+    listed.groups.filter(({ id, type }) => (type === 'share') === isShare && mayDescribe(id))
+  const [consumer, share] = await Promise.all([
+    atCoordinators(cluster, ofKind(false), offsetsOfGroups),
+    atCoordinators(cluster, ofKind(true), offsetsOfShareGroups)
+  ])
+  const partitions = new Map<string, TopicPartition>()
+  await mapInSlices(session, [...consumer.found.values()], (offsets) =>
+    offsets.forEach((at) => partitions.set(partitionText(at), at))
+  )
+  const ends = await logEnds(cluster, [...partitions.values()])
+  const groups = await mapInSlices(session, listed.groups, (group) => {
+    const starts = share.found.get(group.id) ?? []
+    const lags = consumer.found.get(group.id)?.map((offset) => lagAt(offset, ends)) ?? shareLags(starts)
+    const isComplete = lags.length > 0 && [...lags, ...starts].every(({ lag }) => lag !== null)
+    return { ...group, partitions: lags, isComplete }
   })
-  return times
+  const missing = [...new Set([...listed.missing, ...consumer.missing, ...share.missing])]
+  return { groups, unlisted: listed.missing, missing }
+}
+
+async function atCoordinators<Offset>(
+  cluster: Cluster,
+  groups: readonly ListedGroup[],
+  fetchOffsets: (
+    coordinator: Connection,
+    ids: readonly string[]
+  ) => Promise<{ readonly group: string; readonly errorCode: number; readonly offsets: Offset[] }[]>
+): Promise<{ found: Map<string, Offset[]>; missing: string[] }> {
+  const { found, missing } = await atBrokers(cluster, async (broker) => {
+    const ids = groups.filter(({ coordinator }) => coordinator === broker).map(({ id }) => id)
+    const responses = []
+    while (ids.length > 0)
+      responses.push(...(await fetchOffsets(await cluster.broker(broker), ids.splice(0, GROUPS_PER_REQUEST))))
+    return responses
+  })
+  const offsetsByGroup = new Map<string, Offset[]>()
+  for (const { group, errorCode, offsets } of found) {
+    if (errorCode === ErrorCode.NONE) offsetsByGroup.set(group, offsets)
+    else missing.push(answerText(errorCode))
+  }
+  return { found: offsetsByGroup, missing }
 }

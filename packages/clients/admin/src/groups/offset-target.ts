@@ -1,18 +1,31 @@
 import { type Connection, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { found } from '../consume/start.ts'
 import { type CommittedOffset, committedOffsets, offsetsByPartition } from './committed.ts'
 import { shareOffsets, startsIn } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
-/** Where a group is to go on. */
+export const offsetTarget = s.union(
+  [
+    s.object({ kind: s.oneOf(['earliest', 'latest']) }),
+    s.object({
+      kind: s.oneOf(['offset']),
+      offset: s.integer('This offset, or the nearest one in the log.', { min: 0 })
+    }),
+    s.object({ kind: s.oneOf(['time']), timestampMs: s.integer('The first record at or after this time.') }),
+    s.object({
+      kind: s.oneOf(['shift']),
+      by: s.integer('The number of offsets to move forward. Negative numbers move back.')
+    }),
+    s.object({ kind: s.oneOf(['group']), group: s.string('The group whose offsets are copied.') })
+  ],
+  'The position at which the group resumes.'
+)
+
 export type OffsetTarget =
-  | { readonly kind: 'earliest' | 'latest' }
-  | { readonly kind: 'offset'; readonly offset: number }
-  | { readonly kind: 'time'; readonly timestampMs: number }
-  | { readonly kind: 'shift'; readonly by: number }
-  | { readonly kind: 'group'; readonly group: string }
+  | s.Infer<typeof offsetTarget>
   | { readonly kind: 'offsets'; readonly offsets: readonly CommittedOffset[] }
 
 export interface OffsetChange extends TopicPartition {

@@ -1,3 +1,7 @@
 import type { Operation } from '../operation.ts'
+import { deleteGroup } from './delete.ts'
+import { describeGroup } from './describe.ts'
+import { listGroups } from './list.ts'
+import { resetOffsets } from './reset-offsets.ts'
 
-export const operations: readonly Operation[] = []
+export const operations: readonly Operation[] = [listGroups, describeGroup, resetOffsets, deleteGroup]

@@ -1,80 +1,63 @@
 import { type Cluster, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { table } from '../format/table.ts'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
-import { parseSearchTime } from '../time.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
-import { type OffsetTarget, offsetChanges } from './offset-target.ts'
+import { offsetChanges, offsetTarget } from './offset-target.ts'
 import { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
-export interface ResetOptions {
-  readonly topic?: readonly string[]
-  readonly allTopics?: true
-  readonly toEarliest?: true
-  readonly toLatest?: true
-  readonly toOffset?: number
-  readonly toDatetime?: string
-  readonly shiftBy?: number
-  readonly fromGroup?: string
-  readonly share?: true
-  readonly execute?: true
-}
-
-/** `gregor groups reset-offsets GROUP`. Creates a group that does not exist, like a consumer's first commit. */
-export async function resetOffsets(session: Session, group: string, options: ResetOptions): Promise<Report> {
-  const target = targetOf(options)
-  if ((options.topic === undefined) === (options.allTopics === undefined))
-    throw new InvalidInputError('name the partitions with --topic or --all-topics')
-  const { cluster, pause } = session
-  const coordinator = await cluster.coordinator(group, pause)
-  const isShare = options.share === true || (await findShareGroup(coordinator, group)) !== undefined
-  const committed = isShare
-    ? startsIn(await shareOffsets(coordinator, group))
-    : await committedOffsets(coordinator, group)
-  const partitions = options.topic && (await namedPartitions(cluster, options.topic))
-  const planned = await offsetChanges(session, { target, committed, partitions })
-  if (planned.length === 0) {
-    const next = target.kind === 'shift' ? ' to shift' : '; name a topic with --topic'
-    throw new KafkaError(`group ${group} has no committed offsets${next}`)
-  }
-  const changes = planned.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
-  const executed = options.execute === true
-  const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-  if (executed) await (isShare ? alterShareOffsets : commitOffsets)(coordinator, group, offsets)
-  const rows = changes.map(({ topic, partition, from, to }) => [topic, partition, from, to])
-  const note = executed
-    ? `Group ${group} will continue from there.`
-    : 'Nothing was changed: add --execute to commit the offsets.'
-  const warning = isShare ? '\nA share group delivers all records from there on, even those that were done.' : ''
-  return {
-    json: { group, executed, partitions: changes },
-    text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}`
-  }
-}
-
-function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGroup }: ResetOptions): OffsetTarget {
-  const targets: OffsetTarget[] = []
-  if (toEarliest) targets.push({ kind: 'earliest' })
-  if (toLatest) targets.push({ kind: 'latest' })
-  if (toOffset !== undefined) targets.push({ kind: 'offset', offset: toOffset })
-  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseSearchTime(toDatetime) })
-  if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
-  if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
-  if (targets.length !== 1)
-    throw new InvalidInputError(
-      'name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
+export const resetOffsets = operation({
+  name: 'groups reset-offsets',
+  summary:
+    'Computes new offsets for a group that has no members, and commits them if `execute` is set. Creates the group if needed.',
+  route: 'POST /groups/{group}/reset-offsets',
+  permission: { group: 'Read', topic: 'Read' },
+  input: s.object({
+    group: s.string('The group id.'),
+    target: offsetTarget,
+    topics: s.optional(
+      s.array(s.name(), 'Topics or partitions, as in `orders` or `orders:0,1`. Default: all that have an offset.', {
+        min: 1
+      })
+    ),
+    share: s.optional(s.boolean('If the group does not exist, create it as a share group.')),
+    execute: s.optional(s.boolean('Commit the offsets. By default, nothing is changed.'))
+  }),
+  result: s.object({
+    group: s.string(),
+    isShare: s.boolean(),
+    executed: s.boolean(),
+    partitions: s.array(
+      s.object({ topic: s.string(), partition: s.integer(), from: s.nullable(s.integer()), to: s.integer() })
     )
-  return targets[0]!
-}
+  }),
+  async run(session, { group, target, topics, share = false, execute = false }) {
+    const { cluster, pause } = session
+    const coordinator = await cluster.coordinator(group, pause)
+    const isShare = share || (await findShareGroup(coordinator, group)) !== undefined
+    const committed = isShare
+      ? startsIn(await shareOffsets(coordinator, group))
+      : await committedOffsets(coordinator, group)
+    const named = topics && (await namedPartitions(cluster, topics))
+    const changes = await offsetChanges(session, { target, committed, partitions: named })
+    if (changes.length === 0) {
+      const rest = target.kind === 'shift' ? ' to shift' : '; name the topics to reset'
+      throw new KafkaError(`group ${group} has no committed offsets${rest}`, { code: ErrorCode.GROUP_ID_NOT_FOUND })
+    }
+    const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
+    if (execute) await (isShare ? alterShareOffsets : commitOffsets)(coordinator, group, offsets)
+    const partitions = changes.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
+    return { group, isShare, executed: execute, partitions }
+  }
+})
 
-/** `topic` or `topic:0,1`. */
+/** Resolves names of the form `topic` or `topic:0,1`. */
 export async function namedPartitions(cluster: Cluster, positions: readonly string[]): Promise<TopicPartition[]> {
   const found = new Map<string, TopicPartition>()
   for (const position of positions) {
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(position)
-    if (match === null) throw new InvalidInputError(`--topic ${position}: expected topic, or topic:0,1,..`)
+    if (match === null) throw new InvalidInputError(`${position}: expected a topic, or its partitions as in orders:0,1`)
     const name = match[1]!
     const all = (await cluster.topic(name)).partitions
       .map(({ partitionIndex }) => partitionIndex)

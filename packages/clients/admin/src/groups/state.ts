@@ -10,24 +10,27 @@ import {
 } from '@gregor/protocol/messages/consumer-group-describe'
 import { DescribeGroupsApi, type DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
 import { ShareGroupDescribeApi, type ShareGroupDescribeResponse } from '@gregor/protocol/messages/share-group-describe'
+import * as s from '../schema.ts'
 
-export interface GroupMember {
-  readonly id: string
-  readonly clientId: string
-  readonly host: string
-  readonly instanceId: string | null
-  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+export const groupMember = s.object({
+  id: s.string(),
+  clientId: s.string(),
+  host: s.string(),
+  instanceId: s.nullable(s.string()),
+  assignment: s.array(s.object({ topic: s.string(), partitions: s.array(s.integer()) }))
+})
+
+export type GroupMember = s.Infer<typeof groupMember>
+
+export const groupStateFields = {
+  id: s.string(),
+  state: s.string("Kafka's name for the state, such as Stable or Empty."),
+  type: s.oneOf(['classic', 'consumer', 'share']),
+  protocol: s.string('The assignor that the group uses.'),
+  members: s.array(groupMember)
 }
 
-export interface GroupState {
-  readonly id: string
-  /** Kafka's name of the state: Empty, Stable, PreparingRebalance … */
-  readonly state: string
-  readonly type: 'classic' | 'consumer' | 'share'
-  /** The assignor that the group uses. */
-  readonly protocol: string
-  readonly members: readonly GroupMember[]
-}
+export type GroupState = s.ObjectOf<typeof groupStateFields>
 
 /** The state of a group from its coordinator; throws a KafkaError when the group does not exist. */
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
@@ -37,7 +40,9 @@ export async function groupState(coordinator: Connection, id: string): Promise<G
 }
 
 export const unknownGroup = (id: string): KafkaError =>
-  new KafkaError(`group ${id} does not exist; \`gregor groups list\` lists all groups`)
+  new KafkaError(`group ${id} does not exist; \`gregor groups list\` lists all groups`, {
+    code: ErrorCode.GROUP_ID_NOT_FOUND
+  })
 
 /** A group of any type; undefined when it does not exist. */
 export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {

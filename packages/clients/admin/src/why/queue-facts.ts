@@ -3,7 +3,7 @@ import { count, duration } from '@gregor/base/format'
 import { type Address, ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { type Finding, problem, remark, some } from '../health/finding.ts'
-import { membersAt, shareLagOf, type SharePartitionLag } from '../groups/describe-share.ts'
+import { membersAt, describeShareOffsets, type SharePartitionLag } from '../groups/describe-share.ts'
 import { totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
@@ -40,7 +40,7 @@ export async function queueFacts(session: Session, question: ReportQuestion, adm
   const offsets = (await shareOffsets(coordinator, group)).filter(
     (at) => topic === undefined || (at.topic === topic && at.partition === partition)
   )
-  const partitions = await shareLagOf(session, offsets)
+  const partitions = await describeShareOffsets(session, offsets)
   const settings = await ifAllowed(settingsOf(cluster, { kind: 'group', name: group }))
   const deadLetterTopic = settings && deadLetterTopicIn(settings)
   return {

@@ -1,4 +1,4 @@
-import { deleteGroups, findAnyGroup, type GroupState } from '@gregor/admin/groups'
+import { deleteGroup, findAnyGroup, type GroupState } from '@gregor/admin/groups'
 import { type Connection, partitionText } from '@gregor/client'
 import { type Answer, HttpError, type HttpRequest, json, type Part, rights } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
@@ -28,7 +28,7 @@ export async function moveOffsets(request: HttpRequest, group: string): Promise<
   })
 }
 
-export function deleteGroup(request: HttpRequest, group: string): Promise<Answer> {
+export function deleteWithUndo(request: HttpRequest, group: string): Promise<Answer> {
   const { caller, node, session } = request
   caller.require(rights.group.delete, group)
   return changeGroup(request, group, async (_, state) => {
@@ -40,7 +40,7 @@ export function deleteGroup(request: HttpRequest, group: string): Promise<Answer
     )
     const moves = committed.map(({ topic, partition, offset }) => ({ topic, partition, from: offset, to: null }))
     if (moves.length > 0) await keepOffsets(request, { group, act: 'delete', moves, isShare: store.isShare })
-    await deleteGroups(session, [group])
+    await deleteGroup.run(session, { group })
     if (moves.length > 0)
       caller.changed({ operation: 'DeleteOffsets', resource: `group ${group}`, details: movesText(moves) })
     return moves.filter(({ topic }) => caller.may(rights.topic.describe, topic))

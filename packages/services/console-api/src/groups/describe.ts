@@ -3,8 +3,10 @@ import {
   findAnyGroup,
   type GroupState,
   isBehind,
-  lagInRecords,
+  lagSummary,
   logEnds,
+  partitionLags,
+  shareLags,
   shareOffsets,
   withMembers
 } from '@gregor/admin/groups'
@@ -13,8 +15,8 @@ import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { GroupAnswer, GroupPartition } from './answers.ts'
 import { reportsOf, shareFacts } from './deliveries.ts'
 import { eventRows, historyAt, hostText } from './history.ts'
-import { withLagSeconds } from './lag-seconds.ts'
-import { digits, type GroupPartitionLag, groupRow, lagTotal } from './lag-total.ts'
+import { withCachedSeconds } from './lag-seconds.ts'
+import { digits, type GroupPartitionLag, groupRow } from './lag-total.ts'
 import { timedShareLags } from './share-lags.ts'
 
 export const unknownGroup = (id: string): HttpError =>
@@ -34,7 +36,7 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))
   const maySee = (topic: string): boolean => caller.may(rights.topic.describe, topic)
   return {
-    ...groupRow({ ...group, ...lagTotal(lags) }),
+    ...groupRow({ ...group, ...lagSummary(lags) }),
     ...offsets,
     assignor: group.protocol,
     coordinator: broker.id,
@@ -50,15 +52,14 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
 
 async function commits(request: HttpRequest, coordinator: Connection, group: GroupState): Promise<Offsets> {
   const committed = await committedOffsets(coordinator, group.id)
-  const ends = await logEnds(request.session.cluster, committed)
-  const [lags = []] = await withLagSeconds(request, [committed.map((offset) => lagInRecords(offset, ends))])
+  const [lags = []] = await withCachedSeconds(request, [await partitionLags(request.session.cluster, committed)])
   return { lags, partitions: await partitionRows(request, lags, withMembers(lags, group.members)), share: null }
 }
 
 async function startOffsets(request: HttpRequest, coordinator: Connection, { id }: GroupState): Promise<Offsets> {
   const [offsets, reports] = await Promise.all([shareOffsets(coordinator, id), reportsOf(request, { group: id })])
   const ends = await logEnds(request.session.cluster, offsets)
-  const [lags = []] = await timedShareLags(request, [{ group: id, offsets, reports }])
+  const [lags = []] = await timedShareLags(request, [{ group: id, partitions: shareLags(offsets), reports }])
   const byPartition = new Map(lags.map((lag) => [partitionText(lag), lag]))
   const described = offsets.map(({ topic, partition, startOffset, lag }) => {
     const name = partitionText({ topic, partition })

@@ -1,6 +1,6 @@
 import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
 import type { GroupListAnswer } from './answers.ts'
-import { deleteGroup, moveOffsets } from './change.ts'
+import { deleteWithUndo, moveOffsets } from './change.ts'
 import { lookUpRecord } from './deliveries.ts'
 import { describeGroup } from './describe.ts'
 import { listKeptOffsets } from './kept-offsets.ts'
@@ -39,7 +39,7 @@ export const groupsRoutes: readonly Route[] = [
     path: '/console/api/group',
     doc: 'Deletes the group `id`, and keeps its offsets for a day.',
     right: 'Delete on the group',
-    handle: (request) => deleteGroup(request, groupOf(request))
+    handle: (request) => deleteWithUndo(request, groupOf(request))
   },
   {
     method: 'POST',

@@ -1,9 +1,9 @@
-import type { PartitionLag } from '@gregor/admin/groups'
+import type { PartitionLag, UnreadTimes } from '@gregor/admin/groups'
 
 const REMEMBERED_MAX = 20_000
 
 /** The times of oldest unread records. They never change, so a group that stands still is read once. */
-export class RecordTimes {
+export class RecordTimes implements UnreadTimes {
   readonly #times = new Map<string, { readonly timeMs: number; readonly endOffset: number | null }>()
   readonly #idOf: (topic: string) => string | undefined
 

@@ -1,16 +1,16 @@
-import { firstRecord, firstTimestamp, type PartitionLag, type ShareOffset } from '@gregor/admin/groups'
+import { firstRecord, firstTimestamp, type PartitionLag } from '@gregor/admin/groups'
 import type { GroupReports } from '@gregor/admin/why'
 import { type FetchedRecords, partitionText } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
 import { deliverAtOf } from '@gregor/share'
-import { timingBy, withLagSeconds } from './lag-seconds.ts'
+import { timingBy, withCachedSeconds } from './lag-seconds.ts'
 import type { GroupPartitionLag } from './lag-total.ts'
 
 /** A share group as its coordinator and its leaders tell it. */
 export interface Queue {
   readonly group: string
-  readonly offsets: readonly ShareOffset[]
+  readonly partitions: readonly PartitionLag[]
   readonly reports: GroupReports
 }
 
@@ -19,18 +19,15 @@ interface ShareLag extends GroupPartitionLag {
   readonly ready: PartitionLag
 }
 
-/** Leaves out the partitions from which no member has ever fetched. */
-export function shareLags({ offsets, reports }: Omit<Queue, 'group'>): ShareLag[] {
+/** Adds what the leaders report: the number of scheduled records, and the first record that is ready for delivery. */
+export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): ShareLag[] {
   const byPartition = new Map(reports.partitions.map((report) => [partitionText(report), report]))
-  return offsets.flatMap(({ topic, partition, startOffset, lag }) => {
-    if (startOffset === null) return []
-    const place = { topic, partition, endOffset: null, stableOffset: null }
-    const atStart = { ...place, committedOffset: startOffset, lag, lagSeconds: lag === 0 ? 0 : null }
-    const report = byPartition.get(partitionText(place))
+  return partitions.map((atStart) => {
+    const report = byPartition.get(partitionText(atStart))
     if (report === undefined || report.readyOffset < 0) return { ...atStart, ready: atStart }
     const { readyOffset, endOffset, counts } = report
     const left = endOffset - readyOffset
-    const ready = { ...place, endOffset, committedOffset: readyOffset, lag: left, lagSeconds: left === 0 ? 0 : null }
+    const ready = { ...atStart, endOffset, committedOffset: readyOffset, lag: left, lagSeconds: left === 0 ? 0 : null }
     return { ...atStart, scheduled: counts.scheduled, ready }
   })
 }
@@ -48,12 +45,12 @@ export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]
 ): Promise<GroupPartitionLag[][]> {
-  const lags = queues.map(shareLags)
+  const lags = queues.map(withReadyLags)
   const obeys = queues.map(({ group }) => shareConfigOf(request.node, group)['share.time.headers.enable'])
   const readyWhere = (isObeying: boolean) =>
     lags.map((own, index) => (obeys[index] === isObeying ? own.map(({ ready }) => ready) : []))
-  const due = await withLagSeconds(request, readyWhere(true), byDueTime)
-  const written = await withLagSeconds(request, readyWhere(false))
+  const due = await withCachedSeconds(request, readyWhere(true), byDueTime)
+  const written = await withCachedSeconds(request, readyWhere(false))
   return lags.map((own, index) => {
     const timed = (obeys[index] ? due : written)[index]!
     return own.map((lag, at) => ({ ...lag, lagSeconds: timed[at]!.lagSeconds }))

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { type PartitionLag, positionText } from '@gregor/admin/groups'
-import { positionsToRead } from '../../src/groups/lag-seconds.ts'
-import { groupRow, lagTotal, lateFirst } from '../../src/groups/lag-total.ts'
+import { lagSummary, type PartitionLag } from '@gregor/admin/groups'
+import { groupRow, lateFirst } from '../../src/groups/lag-total.ts'
 import { readersByTopic } from '../../src/groups/lags.ts'
 import { RecordTimes } from '../../src/groups/record-times.ts'
 
@@ -9,28 +8,11 @@ function behind(topic: string, lag: number | null, lagSeconds: number | null = n
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
 }
 
-test('records add up, and the partition with the oldest unread record is the worst', () => {
-  expect(lagTotal([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
-    lag: 91,
-    lagSeconds: 60,
-    worst: { topic: 'b' }
-  })
-})
-
 test('what is unknown never counts as up to date', () => {
-  expect(lagTotal([behind('a', null)])).toMatchObject({ lag: null, lagSeconds: null, worst: null })
-  expect(lagTotal([behind('a', 0, 0), behind('b', 5)])).toMatchObject({ lag: 5, lagSeconds: null })
-  const total = lagTotal([behind('a', 0, 0), behind('b', null)])
+  expect(lagSummary([behind('a', null)])).toMatchObject({ lag: null, lagSeconds: null, worst: null })
+  expect(lagSummary([behind('a', 0, 0), behind('b', 5)])).toMatchObject({ lag: 5, lagSeconds: null })
+  const total = lagSummary([behind('a', 0, 0), behind('b', null)])
   expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
-})
-
-test('each group gets a read before any gets two, and a shared position is read once', () => {
-  const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
-  expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
-    'b-0@10',
-    'd-0@99',
-    'c-0@20'
-  ])
 })
 
 test('the readers of a topic have only their lag in that topic', () => {

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals'
+import { shareLags } from '@gregor/admin/groups'
 import type { LeaderReport } from '@gregor/admin/why'
 import { emptiedTopics } from '../../src/groups/offset-store.ts'
-import { shareLags } from '../../src/groups/share-lags.ts'
+import { withReadyLags } from '../../src/groups/share-lags.ts'
 
 const at = (partition: number, startOffset: number | null, lag: number | null) => ({
   topic: 'jobs',
@@ -16,7 +17,7 @@ const report = (partition: number, readyOffset: number) =>
 test('a share group is timed from its first ready record, or from its start where no leader tells that', () => {
   const offsets = [at(0, 2, 5), at(1, 2, 3), at(2, 2, 8), at(3, 2, 8), at(4, null, null)]
   const reports = { partitions: [report(0, 8), report(1, 10), report(2, -1)], missing: [] }
-  expect(shareLags({ offsets, reports })).toMatchObject([
+  expect(withReadyLags({ partitions: shareLags(offsets), reports })).toMatchObject([
     { committedOffset: 2, lag: 5, scheduled: 3, ready: { committedOffset: 8, lag: 2, lagSeconds: null } },
     { committedOffset: 2, lag: 3, scheduled: 3, ready: { lag: 0, lagSeconds: 0 } },
     { ready: { committedOffset: 2, lag: 8 } },

@@ -1,8 +1,7 @@
-import { committedOffsets } from '@gregor/admin/groups'
-import { logPlace, partitionText } from '@gregor/client'
+import { committedOffsets, partitionLags, totalLag } from '@gregor/admin/groups'
+import { partitionText } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { positionsAt } from '../reading/offsets.ts'
 import { retrying } from '../waiting.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
 import { collectionRoutes, getRoute, type Place } from './resources.ts'
@@ -28,13 +27,12 @@ async function lags(request: HttpRequest, cluster: Place) {
   const committed = await retrying(session, async () =>
     committedOffsets(await session.cluster.coordinator(id, session.pause), id)
   )
-  const ends = await positionsAt(session, committed, logPlace.latest, { readCommitted: true })
+  const partitions = await retrying(session, () => partitionLags(session.cluster, committed, { requireAll: true }))
   const owners = new Map(
     members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
   )
-  const all = committed.map(({ topic, partition, offset }, index) => {
+  const all = partitions.map(({ topic, partition, committedOffset, stableOffset, lag }) => {
     const owner = owners.get(partitionText({ topic, partition }))
-    const end = ends[index]!.offset
     return cluster
       .at('consumer-group', id)
       .at('lag', topic)
@@ -46,9 +44,9 @@ async function lags(request: HttpRequest, cluster: Place) {
         consumer_id: owner?.id ?? '',
         instance_id: owner?.instanceId ?? null,
         client_id: owner?.clientId ?? '',
-        current_offset: offset,
-        log_end_offset: end,
-        lag: Math.max(0, end - offset)
+        current_offset: committedOffset,
+        log_end_offset: stableOffset!,
+        lag: lag!
       })
   })
   return all.sort((a, b) => b.lag - a.lag)
@@ -69,7 +67,7 @@ async function summary(request: HttpRequest, cluster: Place): Promise<object> {
     max_lag_topic_name: worst.topic_name,
     max_lag_partition_id: worst.partition_id,
     max_lag: worst.lag,
-    total_lag: all.reduce((sum, { lag }) => sum + lag, 0),
+    total_lag: totalLag(all),
     max_lag_consumer: group.at('consumer', worst.consumer_id).related,
     max_lag_partition: cluster.at('topic', worst.topic_name).at('partition', worst.partition_id).related
   })

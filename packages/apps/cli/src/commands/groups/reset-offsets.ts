@@ -1,0 +1,48 @@
+import { type InputOf, parseSearchTime, type Report, type Session } from '@gregor/admin'
+import { table } from '@gregor/admin/format/table'
+import { resetOffsets } from '@gregor/admin/groups'
+import { InvalidInputError } from '@gregor/client'
+
+export interface ResetOptions {
+  readonly topic?: readonly string[]
+  readonly allTopics?: true
+  readonly toEarliest?: true
+  readonly toLatest?: true
+  readonly toOffset?: number
+  readonly toDatetime?: string
+  readonly shiftBy?: number
+  readonly fromGroup?: string
+  readonly share?: true
+  readonly execute?: true
+}
+
+type Target = InputOf<typeof resetOffsets>['target']
+
+export async function reset(session: Session, group: string, options: ResetOptions): Promise<Report> {
+  const { topic: topics, allTopics, share, execute } = options
+  const target = targetOf(options)
+  if ((topics === undefined) === (allTopics === undefined))
+    throw new InvalidInputError('name the partitions with --topic or --all-topics')
+  const { isShare, ...json } = await resetOffsets.run(session, { group, target, topics, share, execute })
+  const rows = json.partitions.map(({ topic, partition, from, to }) => [topic, partition, from, to])
+  const note = json.executed
+    ? `Group ${group} will continue from there.`
+    : 'Nothing was changed: add --execute to commit the offsets.'
+  const warning = isShare ? '\nA share group delivers all records from there on, even those that were done.' : ''
+  return { json, text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}` }
+}
+
+function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGroup }: ResetOptions): Target {
+  const targets: Target[] = []
+  if (toEarliest) targets.push({ kind: 'earliest' })
+  if (toLatest) targets.push({ kind: 'latest' })
+  if (toOffset !== undefined) targets.push({ kind: 'offset', offset: toOffset })
+  if (toDatetime !== undefined) targets.push({ kind: 'time', timestampMs: parseSearchTime(toDatetime) })
+  if (shiftBy !== undefined) targets.push({ kind: 'shift', by: shiftBy })
+  if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
+  if (targets.length !== 1)
+    throw new InvalidInputError(
+      'name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
+    )
+  return targets[0]!
+}

@@ -1,0 +1,32 @@
+import { atBrokers, checked, type Cluster } from '@gregor/client'
+import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
+import * as s from '../schema.ts'
+
+export const listedGroupFields = {
+  id: s.string(),
+  state: s.string("Kafka's name for the state, such as Stable or Empty."),
+  type: s.string('classic, consumer or share.'),
+  protocolType: s.string(),
+  coordinator: s.integer('The broker that coordinates the group.')
+}
+
+export type ListedGroup = s.ObjectOf<typeof listedGroupFields>
+
+/** The groups of all coordinators, sorted by id. `missing` has one error message for each broker that did not respond. */
+export async function allGroups(cluster: Cluster): Promise<{ groups: ListedGroup[]; missing: string[] }> {
+  const { found, missing } = await atBrokers(cluster, (id) => groupsOf(cluster, id))
+  return { groups: found.toSorted((a, b) => (a.id < b.id ? -1 : 1)), missing }
+}
+
+async function groupsOf(cluster: Cluster, broker: number): Promise<ListedGroup[]> {
+  const connection = await cluster.broker(broker)
+  const { errorCode, groups } = await connection.request(ListGroupsApi, {})
+  checked(errorCode, `groups of broker ${broker}`)
+  return groups.map(({ groupId, groupState, groupType, protocolType }) => ({
+    id: groupId,
+    state: groupState,
+    type: groupType || 'classic',
+    protocolType,
+    coordinator: broker
+  }))
+}

@@ -1,0 +1,81 @@
+import { atLeaders, type Cluster, type FetchedRecords, listOffsets, logPlace, partitionText } from '@gregor/client'
+import type { Session } from '../session.ts'
+import { distinct, isBehind, type PartitionLag } from './lag.ts'
+import { mapInSlices } from './map-in-slices.ts'
+import { firstTimestamp, recordsAt } from './records-at.ts'
+
+/** Caches the timestamp of the oldest unread record at each position. Infinity means that only transaction markers are unread. */
+export interface UnreadTimes {
+  get(lag: PartitionLag): number | undefined
+  set(lag: PartitionLag, timeMs: number): void
+}
+
+export interface LagSecondsOptions {
+  readonly cache?: UnreadTimes
+  /** Returns the time from which the first of the records counts as waiting. The default is its timestamp. */
+  readonly timeOf?: (records: FetchedRecords) => number
+  readonly mayRead?: (topic: string) => boolean
+  /** Each position costs a read of one batch. Positions beyond these limits keep a `lagSeconds` of null. */
+  readonly readsMax?: number
+  readonly bytesMax?: number
+}
+
+export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`
+
+/** Adds the lag in seconds to the partitions of each group, by reading the oldest unread records. */
+export async function withLagSeconds(
+  session: Pick<Session, 'cluster' | 'clock' | 'pause'>,
+  groups: readonly (readonly PartitionLag[])[],
+  options: LagSecondsOptions = {}
+): Promise<PartitionLag[][]> {
+  const { cache, mayRead = () => true, readsMax = Infinity } = options
+  const isWanted = (lag: PartitionLag): boolean => isBehind(lag) && mayRead(lag.topic)
+  const unknown = await mapInSlices(session, groups, (lags) =>
+    lags.filter((lag) => isWanted(lag) && cache?.get(lag) === undefined).sort(largestFirst)
+  )
+  const read = await readTimes(session.cluster, positionsToRead(unknown, readsMax), options)
+  const nowMs = session.clock.wallMs()
+  return mapInSlices(session, groups, (lags) =>
+    lags.map((lag) => {
+      const timeMs = isWanted(lag) ? (cache?.get(lag) ?? read.get(positionText(lag))) : undefined
+      return timeMs === undefined ? lag : { ...lag, lagSeconds: Math.max(0, Math.round((nowMs - timeMs) / 1000)) }
+    })
+  )
+}
+
+const largestFirst = (a: PartitionLag, b: PartitionLag): number => b.lag! - a.lag!
+
+/** Picks distinct positions from the groups in round-robin order, so that a group with many partitions does not starve the others. */
+export function positionsToRead(groups: readonly (readonly PartitionLag[])[], countMax: number): PartitionLag[] {
+  const chosen = new Map<string, PartitionLag>()
+  for (let rank = 0; chosen.size < countMax; rank++) {
+    const round = groups.map((lags) => lags[rank]).filter((lag) => lag !== undefined)
+    if (round.length === 0) break
+    for (const lag of round.sort(largestFirst)) chosen.set(positionText(lag), lag)
+  }
+  return [...chosen.values()].slice(0, countMax)
+}
+
+async function readTimes(
+  cluster: Cluster,
+  lags: readonly PartitionLag[],
+  { cache, bytesMax = Infinity, timeOf = firstTimestamp }: LagSecondsOptions
+): Promise<ReadonlyMap<string, number>> {
+  const times = new Map<string, number>()
+  let bytesLeft = bytesMax
+  await atLeaders(cluster, lags, async (leader, led) => {
+    const starts = await listOffsets(cluster, distinct(led), logPlace.earliest)
+    for (const lag of led) {
+      if (bytesLeft <= 0) return
+      const offset = Math.max(lag.committedOffset, starts.get(partitionText(lag))?.offset ?? 0)
+      const records = await recordsAt(leader, { ...lag, offset })
+      if (records === undefined) continue
+      if (records !== 'end') bytesLeft -= records.bytes.length
+      const timestamp = records === 'end' ? Infinity : timeOf(records)
+      if (timestamp < 0) continue
+      times.set(positionText(lag), timestamp)
+      cache?.set(lag, timestamp)
+    }
+  })
+  return times
+}

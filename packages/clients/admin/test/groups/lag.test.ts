@@ -1,0 +1,102 @@
+import { describe, expect, test } from '@jest/globals'
+import { ApiKey, ErrorCode } from '@gregor/protocol'
+import { groupLags, lagSummary, type PartitionLag, partitionLags } from '../../src/groups/lag.ts'
+import { positionsToRead, positionText } from '../../src/groups/lag-seconds.ts'
+import { listGroups } from '../../src/groups/list.ts'
+import type { Session } from '../../src/session.ts'
+
+function behind(topic: string, lag: number | null, lagSeconds: number | null = null): PartitionLag {
+  return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
+}
+
+test('sums the lag, and picks the partition with the oldest unread record as the worst', () => {
+  expect(lagSummary([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
+    lag: 91,
+    lagSeconds: 60,
+    worst: { topic: 'b' }
+  })
+})
+
+test('reads one position of every group before a second one of any, and reads a shared position once', () => {
+  const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
+  expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
+    'b-0@10',
+    'd-0@99',
+    'c-0@20'
+  ])
+})
+
+/**
+ * A broker with the topic `orders`. Partition 0 ends at offset 100 and has an open transaction from offset 90. Partition 1 has no
+ * leader. `offsets` has the committed offsets of each group by partition, or an error code.
+ */
+function broker(offsets: Record<string, readonly number[] | number>) {
+  const fetchSizes: number[] = []
+  const offsetsOf = (groupId: string, found = offsets[groupId]!) =>
+    typeof found === 'number'
+      ? { groupId, errorCode: found, topics: [] }
+      : {
+          groupId,
+          errorCode: 0,
+          topics: [
+            {
+              name: 'orders',
+              partitions: found.map((committedOffset, partitionIndex) => ({ partitionIndex, committedOffset }))
+            }
+          ]
+        }
+  async function request({ key }: { key: number }, body: { groups: { groupId: string }[]; isolationLevel: number }) {
+    if (key === ApiKey.ListGroups) return { errorCode: 0, groups: Object.keys(offsets).map((groupId) => ({ groupId })) }
+    if (key === ApiKey.ListOffsets) {
+      const offset = body.isolationLevel === 1 ? 90 : 100
+      return { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
+    }
+    fetchSizes.push(body.groups.length)
+    return { groups: body.groups.map(({ groupId }) => offsetsOf(groupId)) }
+  }
+  const partitions = [1, -1].map((leaderId, partitionIndex) => ({ partitionIndex, leaderId }))
+  const cluster = {
+    brokers: async () => new Map([[1, {}]]),
+    broker: async () => ({ request }),
+    metadata: async () => ({ topics: [{ name: 'orders', errorCode: 0, partitions }] })
+  }
+  const session = { cluster, clock: { monotonicMs: () => 0 }, pause: async () => {} } as unknown as Session
+  return { session, fetchSizes }
+}
+
+describe('partitionLags', () => {
+  const { cluster } = broker({}).session
+  const at = (partition: number, offset: number) => ({ topic: 'orders', partition, offset })
+
+  test('measures up to the last stable offset, and never returns a negative lag', async () => {
+    expect(await partitionLags(cluster, [at(0, 80), at(0, 95)])).toMatchObject([
+      { endOffset: 100, stableOffset: 90, lag: 10, lagSeconds: null },
+      { lag: 0, lagSeconds: 0 }
+    ])
+  })
+
+  test('returns null for a partition without a leader, or fails with a retriable error if all are required', async () => {
+    expect(await partitionLags(cluster, [at(1, 5)])).toMatchObject([{ lag: null }])
+    await expect(partitionLags(cluster, [at(0, 5), at(1, 5)], { requireAll: true })).rejects.toMatchObject({
+      code: ErrorCode.LEADER_NOT_AVAILABLE,
+      retriable: true
+    })
+  })
+})
+
+describe('groupLags', () => {
+  test('requests the offsets of at most 50 groups at a time', async () => {
+    const { session, fetchSizes } = broker(Object.fromEntries(Array.from({ length: 120 }, (_, id) => [id, [1]])))
+    expect((await groupLags(session)).groups).toHaveLength(120)
+    expect(fetchSizes).toEqual([50, 50, 20])
+  })
+
+  test('reports a failed offset fetch, and lists no lag for a group unless every partition is known', async () => {
+    const { session } = broker({ complete: [80], failed: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, partial: [80, 5] })
+    expect((await groupLags(session)).missing).toEqual([expect.stringContaining('COORDINATOR_LOAD_IN_PROGRESS')])
+    expect(await listGroups.run(session, {})).toMatchObject({
+      groups: [{ lag: 10 }, { lag: null }, { lag: null }],
+      missing: []
+    })
+  })
+})
