@@ -51,5 +51,5 @@ test('only who logs in is served, over TLS', async () => {
   const stranger = await run('kcat', ['-b', '127.0.0.1:39092', '-L', '-m', '5'])
   expect(stranger.code).not.toBe(0)
   const { stdout: logs } = await compose('logs', '--no-color')
-  expect(logs).toContain('the client sent a request in the clear, but this listener speaks TLS')
+  expect(logs).toContain('the client sent a plaintext request, but this listener uses TLS')
 }, 180_000)

@@ -86,7 +86,7 @@ test('a user is added, allowed to write, loses that right with a warning, and ge
 
   await enter(page, 'User', 'alice')
   await enter(page, 'Name', 'orders')
-  await sees(page, 'No. User:alice lacks the right Write on topic orders.')
+  await sees(page, 'No. User:alice does not have Write permission on topic orders.')
   await checkPage(page, 'access-users')
   await press(page, 'Grant access')
   await enter(dialog, 'User', 'alice')

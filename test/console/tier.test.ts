@@ -35,7 +35,7 @@ afterAll(async () => {
 test('the page of the topic shows what waits and why, and the first screen leads to the explanation', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
   await sees(page, /^To upload\s*1\.1 MiB$/)
-  await sees(page, /stand still in orders-0 .*AccessDenied.*Allow s3:PutObject/)
+  await sees(page, /stand still in orders-0 .*AccessDenied.*credentials s3:PutObject/)
   await checkPage(page, 'topic-tiered')
   await goTo(page, '/')
   await sees(page, 'Tiered storage: uploads and retention stand still in 1 partition')

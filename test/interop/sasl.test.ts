@@ -95,7 +95,7 @@ test('librdkafka fetches a token and logs in by it, and prints why it is refused
     return JSON.parse((await runOk(python, [script, cluster.bootstrap, provider.url, audience])).stdout)
   }
   expect(await logIn('kafka')).toEqual({ topics: expect.any(Array) as unknown, reasons: [] })
-  const refused = expect.stringContaining('The token is for "shop", and not for ["kafka"]') as unknown
+  const refused = expect.stringContaining('audience is "shop", but ["kafka"] is expected') as unknown
   expect(await logIn('shop')).toEqual({ topics: null, reasons: expect.arrayContaining([refused]) as unknown })
 })
 

@@ -115,7 +115,7 @@ test.each([
   proxy.treat = pass
   await until(
     'it works again',
-    () => cluster.output.slice(from).some(({ line }) => line.includes('works again')),
+    () => cluster.output.slice(from).some(({ line }) => line.includes('is working again')),
     60_000
   )
 })

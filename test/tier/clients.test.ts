@@ -243,7 +243,7 @@ test('a second cluster with the same prefix is refused, and writes nothing', asy
   const settings = { ...store.settings, 'gregor.tier.prefix': PREFIX }
   const other = await startTestCluster({ brokers: 1, settings })
   try {
-    const refusal = /belongs to the cluster \S+, and this is the cluster (\S+)\. Give each/
+    const refusal = /belongs to cluster \S+, but this is cluster (\S+)\. Give each/
     const [, id] = await until('it says why', () => refusal.exec(other.output.map(({ line }) => line).join('\n')))
     expect(await listAll(store.bucket, `${PREFIX}/${id}`)).toEqual([])
   } finally {
@@ -271,8 +271,8 @@ describe('the adapter and a real store', () => {
 
   test.each([
     ['gregor.tier.bucket', /^the bucket wrong does not exist/],
-    ['gregor.tier.access.key.id', /does not take the credentials \(403 InvalidAccessKeyId/],
-    ['gregor.tier.secret.access.key', /does not take the credentials \(403 SignatureDoesNotMatch/]
+    ['gregor.tier.access.key.id', /rejects the credentials \(403 InvalidAccessKeyId/],
+    ['gregor.tier.secret.access.key', /rejects the credentials \(403 SignatureDoesNotMatch/]
   ])('a wrong %s is named', async (key, message) => {
     const bucket = bucketOf({ ...store.settings, [key]: 'wrong' })
     await expect(bucket.get('marker')).rejects.toThrow(message)

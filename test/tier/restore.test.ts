@@ -80,7 +80,7 @@ test('a deleted topic comes back, without its aborted records', async () => {
 test('nothing is taken from a cluster that runs, nor through the admin server of another', async () => {
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching('still runs')
+    stderr: expect.stringMatching('is still running')
   })
   const admin = `127.0.0.1:${lost.layout.brokers[0]!.adminPort}`
   expect((await gregor(next, 'restore', '--from', from, '--admin', admin)).stderr).toMatch('belongs to another cluster')

@@ -20,7 +20,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   groupsCompletingRebalance: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numgroupscompletingrebalance',
     type: 'gauge',
-    help: 'Groups that wait for the assignment of their leader.'
+    help: 'Groups waiting for the group leader to send the assignment.'
   },
   groupsStable: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numgroupsstable',
@@ -56,7 +56,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   offsetDeletions: {
     name: 'kafka_server_group_coordinator_metrics_offset_deletion_count',
     type: 'counter',
-    help: 'Offsets removed with their topics.'
+    help: 'Offsets removed because their topics were deleted.'
   },
   rebalances: {
     name: 'kafka_server_group_coordinator_metrics_group_completed_rebalance_count',
@@ -94,30 +94,30 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: 'Records that a group has not committed yet, or a share group is not done with, up to the last stable offsets of its partitions, as of the previous scrape.',
+    help: 'Records up to the last stable offset that a group has not yet committed, or that a share group has not yet completed, as of the previous scrape.',
     labels: ['group']
   },
   lagSeconds: {
     name: 'gregor_group_lag_seconds',
     type: 'gauge',
-    help: 'Age of the oldest batch that a group is not done with, as of the previous scrape.',
+    help: 'Age of the oldest batch that a group has not finished processing, as of the previous scrape.',
     labels: ['group']
   },
   retentionUsed: {
     name: 'gregor_share_retention_used_ratio',
     type: 'gauge',
-    help: "Age of the oldest batch that a share group is not done with, divided by its topic's retention.ms, as of the previous scrape. From 1 on, records may be deleted undelivered.",
+    help: "Age of the oldest batch that a share group has not finished processing, divided by the topic's retention.ms, as of the previous scrape. At 1 or above, records may be deleted before they are delivered.",
     labels: ['group']
   },
   lagGroupsLeftOut: {
     name: 'gregor_group_lag_groups_left_out',
     type: 'gauge',
-    help: 'Groups with offsets that have no lag metrics, because of group.lag.metrics.groups.max.'
+    help: 'Groups that have committed offsets but no lag metrics, because group.lag.metrics.groups.max was reached.'
   },
   appendFailures: {
     name: 'gregor_group_coordinator_append_failures_total',
     type: 'counter',
-    help: 'Batches that the log refused or did not commit in time, by error.',
+    help: 'Batches that the log rejected or did not commit in time, by error.',
     labels: ['error']
   },
   appendedRecords: {

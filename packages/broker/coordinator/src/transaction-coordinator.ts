@@ -267,7 +267,7 @@ export class TransactionCoordinator {
     try {
       return await this.options.takeProducerId()
     } catch (error) {
-      this.options.logger.debug({ err: error }, 'Cannot get producer ids: the controller was not reached')
+      this.options.logger.debug({ err: error }, 'Cannot get producer ids: the controller is unreachable')
       return undefined
     }
   }

@@ -333,10 +333,10 @@ describe('a group coordinator', () => {
     const members = [{ memberId, groupInstanceId: null, reason: 'shutdown' }]
     await story.answer(story.coordinator.leave({ groupId: 'g', memberId: '', members }, 5))
     expect(story.lines.filter(({ message }) => message !== 'Loaded groups and offsets')).toMatchObject([
-      { message: 'Group rebalances', fields: { group: 'g', reason: `new member ${memberId} (client: start)` } },
-      { message: 'Group formed a generation', fields: { generation: 1, leader: memberId, protocol: 'range' } },
+      { message: 'Group is rebalancing', fields: { group: 'g', reason: `new member ${memberId} (client: start)` } },
+      { message: 'Group started a new generation', fields: { generation: 1, leader: memberId, protocol: 'range' } },
       { message: 'Member removed from group', fields: { member: memberId, cause: 'left', reason: 'shutdown' } },
-      { message: 'Group rebalances', fields: { generation: 1, memberCount: 0 } },
+      { message: 'Group is rebalancing', fields: { generation: 1, memberCount: 0 } },
       { message: 'Group is empty', fields: { generation: 2 } }
     ])
     const metrics = story.scrape()

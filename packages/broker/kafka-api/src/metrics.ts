@@ -10,7 +10,7 @@ export const brokerMetrics = defineMetrics({
   requests: {
     name: 'kafka_network_requestmetrics_requests_total',
     type: 'counter',
-    help: 'Requests answered, by API and version.',
+    help: 'Requests completed, by API and version.',
     labels: ['request', 'version']
   },
   errors: {
@@ -23,15 +23,15 @@ export const brokerMetrics = defineMetrics({
     'total',
     'Milliseconds from receiving the complete request to sending the complete response: the sum of all stages.'
   ),
-  queueTime: requestTime('requestqueue', 'Milliseconds that a request waits for earlier ones of its connection.'),
-  localTime: requestTime('local', 'Milliseconds that the handler of a request runs.'),
+  queueTime: requestTime('requestqueue', 'Milliseconds that a request waits for earlier requests on the same connection.'),
+  localTime: requestTime('local', 'Milliseconds spent in the request handler.'),
   remoteTime: requestTime(
     'remote',
-    'Milliseconds that a request waits for replicas and their disks (Produce), for records (Fetch) or for the controller.'
+    'Milliseconds that a request waits for replication and flushing (Produce), for records (Fetch) or for the controller.'
   ),
   responseQueueTime: requestTime(
     'responsequeue',
-    'Milliseconds that a response waits for earlier ones of its connection.'
+    'Milliseconds that a response waits for earlier responses on the same connection.'
   ),
   sendTime: requestTime('responsesend', 'Milliseconds until the complete response is written to the socket.'),
   requestBytes: {
@@ -43,13 +43,13 @@ export const brokerMetrics = defineMetrics({
   requestQueueSize: {
     name: 'kafka_network_requestchannel_requestqueuesize',
     type: 'gauge',
-    help: 'Requests that wait for earlier ones of their connections.',
+    help: 'Requests waiting for earlier requests on the same connection.',
     labels: ['listener']
   },
   responseQueueSize: {
     name: 'kafka_network_requestchannel_responsequeuesize',
     type: 'gauge',
-    help: 'Responses that wait for earlier ones of their connections.',
+    help: 'Responses waiting for earlier responses on the same connection.',
     labels: ['listener']
   },
   bufferedBytes: {
@@ -67,7 +67,7 @@ export const brokerMetrics = defineMetrics({
   authenticationsFailed: {
     name: 'kafka_server_socket_server_metrics_failed_authentication_total',
     type: 'counter',
-    help: 'Client connections refused because the client did not identify itself, or did not accept the certificate.',
+    help: "Client connections refused because the client failed to authenticate or did not accept the broker's certificate.",
     labels: [...ofSockets, 'reason']
   },
   connectionsOpened: {
@@ -85,19 +85,19 @@ export const brokerMetrics = defineMetrics({
   connectionsRefused: {
     name: 'gregor_listener_connections_refused_total',
     type: 'counter',
-    help: 'Connections closed at once because of max.connections or max.connections.per.ip.',
+    help: 'Connections closed immediately because of max.connections or max.connections.per.ip.',
     labels: ['listener']
   },
   connectionWait: {
     name: 'kafka_server_socket_server_metrics_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Milliseconds that new connections had to wait because of max.connection.creation.rate, on average of the recent waits.',
+    help: 'Average recent delay of new connections because of max.connection.creation.rate, in milliseconds.',
     labels: ['listener']
   },
   addressWait: {
     name: 'kafka_server_socket_server_metrics_ip_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Milliseconds that new connections were held before they were refused because of connection_creation_rate, on average of the recent ones.',
+    help: 'Average recent time that new connections were held before being refused because of connection_creation_rate, in milliseconds.',
     labels: ['listener']
   },
   connectionsKilled: {
@@ -115,7 +115,7 @@ export const brokerMetrics = defineMetrics({
   logins: {
     name: 'kafka_server_socket_server_metrics_successful_authentication_total',
     type: 'counter',
-    help: 'Logins of clients that succeeded.',
+    help: 'Successful client logins.',
     labels: ofSockets
   },
   receivedBytes: {
@@ -133,25 +133,25 @@ export const brokerMetrics = defineMetrics({
   memoryUsed: {
     name: 'gregor_memory_share_used_bytes',
     type: 'gauge',
-    help: 'Bytes in use of a share of gregor.memory.max.bytes: requests or responses (answers).',
+    help: 'Bytes in use in each pool of gregor.memory.max.bytes: requests, or responses (label value answers).',
     labels: ['share']
   },
   memoryMax: {
     name: 'gregor_memory_share_max_bytes',
     type: 'gauge',
-    help: 'Size of a share of gregor.memory.max.bytes: requests or responses (answers).',
+    help: 'Size of each pool of gregor.memory.max.bytes: requests, or responses (label value answers).',
     labels: ['share']
   },
   memoryWaiting: {
     name: 'gregor_memory_share_waiting',
     type: 'gauge',
-    help: 'Connections that wait for memory, to send a request (requests) or to receive records (answers).',
+    help: 'Connections waiting for memory to send a request (requests) or to receive records (answers).',
     labels: ['share']
   },
   memoryWaits: {
     name: 'gregor_memory_share_waits_total',
     type: 'counter',
-    help: 'Times that a connection had to wait for memory.',
+    help: 'Number of times that a connection had to wait for memory.',
     labels: ['share']
   },
   fetchSessions: {
@@ -162,29 +162,29 @@ export const brokerMetrics = defineMetrics({
   fetchSessionPartitions: {
     name: 'kafka_server_fetchsessioncache_numincrementalfetchpartitionscached',
     type: 'gauge',
-    help: 'Partitions of all incremental fetch sessions.'
+    help: 'Partitions in all incremental fetch sessions.'
   },
   fetchSessionEvictions: {
     name: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total',
     type: 'counter',
-    help: 'Fetch sessions evicted to make room for others; their consumers continue with full requests.'
+    help: 'Fetch sessions evicted in favor of new sessions. Their consumers fall back to full fetch requests.'
   },
   quotaByteRate: {
     name: 'kafka_server_quota_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second that limited clients produce (Produce) or fetch (Fetch). A label is empty when the quota is shared by all users or client ids.',
+    help: 'Bytes per second produced (Produce) or fetched (Fetch) by clients that have a quota. A label is empty when the quota is shared by all users or client ids.',
     labels: ofQuotas
   },
   quotaRequestTime: {
     name: 'kafka_server_quota_request_time',
     type: 'gauge',
-    help: 'Time that this broker works for limited clients, in percent.',
+    help: 'Percentage of time that this broker spends on requests from clients that have a quota.',
     labels: ofQuotas
   },
   quotaThrottleTime: {
     name: 'kafka_server_quota_throttle_time',
     type: 'gauge',
-    help: 'Milliseconds that clients had to wait because of a quota, on average of the recent waits. ControllerMutation: of controller_mutation_rate.',
+    help: 'Average recent throttle time of clients because of a quota, in milliseconds. ControllerMutation refers to controller_mutation_rate.',
     labels: ofQuotas
   },
   telemetryClients: {
@@ -200,6 +200,6 @@ export const brokerMetrics = defineMetrics({
   telemetryDropped: {
     name: 'gregor_telemetry_dropped_total',
     type: 'counter',
-    help: 'Data points of clients that were dropped, because metrics.client.series.max is reached or another client uses the same name with another type.'
+    help: 'Client data points that were dropped because metrics.client.series.max was reached or another client uses the same name with a different type.'
   }
 })

@@ -38,7 +38,7 @@ describe('every version that is advertised is answered', () => {
   forEachVersion(async (harness, ask) => {
     await expect(ask()).resolves.toBeDefined()
     // Clients do not log in here.
-    expect(harness.logger.lines.filter((line) => !line.startsWith('Refused a login'))).toEqual([])
+    expect(harness.logger.lines.filter((line) => !line.startsWith('Rejected a login'))).toEqual([])
   })
 })
 

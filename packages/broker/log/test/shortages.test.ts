@@ -116,7 +116,7 @@ describe('something that is short for a moment', () => {
     expect(logs.shortages).toEqual([
       { code: 'EMFILE', where: '/data', advice: expect.stringMatching(/raise it \(LimitNOFILE/) }
     ])
-    expect(warnings).toEqual([expect.stringMatching(/^file operations are waiting.*LimitNOFILE/)])
+    expect(warnings).toEqual([expect.stringMatching(/^file operations are paused.*LimitNOFILE/)])
     disk.intercept(undefined)
     await whileTimePasses(time, Promise.all(opened.map(flushed)))
     expect(logs.shortages).toEqual([])

@@ -107,7 +107,7 @@ export class ShareFetch implements Waiter {
     for (const [partition, { saved }] of this.#delivered) {
       if (saved === undefined || (await saved)) continue
       this.#delivered.delete(partition)
-      const errorMessage = 'The partition has another leader, or the offsets of the group were changed'
+      const errorMessage = "The partition's leader has changed, or the group's offsets were changed"
       this.#refused.set(this.#entries.get(partition)!, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
     }
   }

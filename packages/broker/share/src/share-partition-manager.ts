@@ -98,7 +98,7 @@ export class SharePartitionManager implements ShareReports {
   /** The broker stops. */
   close(): void {
     this.#isClosed = true
-    this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is stopping' })
+    this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is shutting down' })
   }
 
   #applied({ configs }: MetadataDelta): void {

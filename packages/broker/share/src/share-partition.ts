@@ -54,7 +54,7 @@ const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT
 
 const stillLoading: Refusal = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  errorMessage: 'The leader of the partition is still loading the locks of the group. Try again'
+  errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
 /** What fetches are told; undefined = they read the state anew. */
@@ -63,7 +63,7 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'state-replaced': undefined,
   'no-state': {
     errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    errorMessage: 'The share group does not read this partition. Join it, and fetch what is assigned'
+    errorMessage: 'The share group does not consume this partition. Join the group and fetch the assigned partitions'
   }
 }
 
@@ -179,7 +179,7 @@ export class SharePartition implements LogWatcher {
     if (records > 0) {
       this.#options.ports.logger.warn(
         { group: this.key.groupId, topic: this.topic, partition: this.key.partition, records, logStartOffset },
-        'records were deleted before a share group was done with them. Unless that was intended, raise retention.ms or retention.bytes of the topic'
+        'records were deleted before a share group finished processing them. If this was unintended, raise retention.ms or retention.bytes of the topic'
       )
     }
     this.#changed()
@@ -272,7 +272,7 @@ export class SharePartition implements LogWatcher {
     if (this.closed !== undefined) return
     this.closed = { refusal }
     this.log.unwatch(this)
-    this.persister.close(refusal ?? notLeader('The offsets of the group were changed'))
+    this.persister.close(refusal ?? notLeader("The group's offsets were changed"))
     this.deadLetters.close()
     this.#pauses.close()
     this.#timer?.timer.cancel()
@@ -299,7 +299,7 @@ export class SharePartition implements LogWatcher {
       const fields = { ...this.key, startOffset: state.startOffset, logEndOffset: this.log.logEndOffset }
       ports.logger.warn(
         fields,
-        'a share group starts beyond the end of the log, and skips all records up to there. `gregor groups reset-offsets` moves it'
+        "a share group's start offset is beyond the end of the log, so it will skip all records up to that offset. Use `gregor groups reset-offsets` to move it"
       )
     }
     this.state = state

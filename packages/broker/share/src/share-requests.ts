@@ -84,9 +84,9 @@ const cannotOpen: Refusal = {
 
 function checkMember(manager: SharePartitionManager, { groupId, holder: { memberId } }: Member): Refusal | undefined {
   if (!manager.isOn) return refusalWhileOff
-  if (groupId === '') return invalid('The request must name its share group')
+  if (groupId === '') return invalid('The request must specify a share group')
   if (memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
-    return invalid(`A member id has 1 to ${MEMBER_ID_LENGTH_MAX} characters`)
+    return invalid(`A member id must have 1 to ${MEMBER_ID_LENGTH_MAX} characters`)
   }
   return undefined
 }
@@ -121,7 +121,7 @@ function updateSession(
   )
   if (unknown.length <= UNKNOWN_PARTITIONS_MAX) return undefined
   manager.sessions.close(session)
-  return invalid(`The share session has ${unknown.length} partitions that do not exist, and is closed`)
+  return invalid(`The share session was closed because it has ${unknown.length} partitions that do not exist`)
 }
 
 /** Resolves when they are saved. The last request of a session releases the records that it does not acknowledge. */

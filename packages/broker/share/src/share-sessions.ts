@@ -34,7 +34,7 @@ export class ShareSessions {
     const name = sessionName(groupId, holder.memberId)
     const before = this.#sessions.get(name)
     if (before === undefined && this.#sessions.size >= sessionsMax) {
-      const errorMessage = `This broker has ${sessionsMax} share sessions. Close consumers, or raise group.share.max.share.sessions`
+      const errorMessage = `This broker has reached its limit of ${sessionsMax} share sessions. Close consumers, or raise group.share.max.share.sessions`
       return err({ errorCode: ErrorCode.SHARE_SESSION_LIMIT_REACHED, errorMessage })
     }
     const session = new ShareSession(groupId, holder)
@@ -48,12 +48,12 @@ export class ShareSessions {
   next({ groupId, holder }: Member, epoch: number): Result<ShareSession, Refusal> {
     const session = this.#sessions.get(sessionName(groupId, holder.memberId))
     if (session === undefined) {
-      const errorMessage = 'The member has no share session at this broker. A ShareFetch with epoch 0 opens one'
+      const errorMessage = 'The member has no share session on this broker. Send a ShareFetch with epoch 0 to open one'
       return err({ errorCode: ErrorCode.SHARE_SESSION_NOT_FOUND, errorMessage })
     }
     if (epoch === SessionEpoch.final) return ok(session)
     if (epoch !== session.epoch) {
-      const errorMessage = `The share session expects epoch ${session.epoch}, not ${epoch}. A ShareFetch with epoch 0 opens a new one`
+      const errorMessage = `The share session expects epoch ${session.epoch}, not ${epoch}. Send a ShareFetch with epoch 0 to open a new session`
       return err({ errorCode: ErrorCode.INVALID_SHARE_SESSION_EPOCH, errorMessage })
     }
     session.epoch = epoch === EPOCH_MAX ? 1 : epoch + 1

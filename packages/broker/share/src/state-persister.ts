@@ -167,7 +167,7 @@ export class StatePersister {
       this.problem = outcome.errorCode === ErrorCode.NONE ? undefined : problemOf(outcome)
       if (this.problem === undefined) return outcome
       if (failures === 1)
-        ports.logger.warn({ ...key }, `a share group waits for its share coordinator: ${this.problem}`)
+        ports.logger.warn({ ...key }, `a share group is waiting for its share coordinator: ${this.problem}`)
       if (!(await pauses.after(failures))) return undefined
     }
   }
@@ -179,7 +179,7 @@ const problemOf = ({ errorCode, errorMessage }: StateOutcome): string => errorMe
 function refusalOf(outcome: StateOutcome): Refusal | undefined {
   if (outcome.errorCode === ErrorCode.NONE) return undefined
   if (FENCINGS.has(outcome.errorCode)) {
-    const errorMessage = 'The partition has another leader, or the offsets of the group were changed'
+    const errorMessage = "The partition's leader has changed, or the group's offsets were changed"
     return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage }
   }
   const errorMessage = `The acknowledgements are not saved yet, so the records may be delivered again: ${problemOf(outcome)}`

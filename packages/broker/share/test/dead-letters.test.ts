@@ -104,7 +104,7 @@ test('kafka#22502: a letter waits for as long as its topic is away, while its ke
   for (let attempt = 0; attempt < 20; attempt++) await leader.pass(2000)
   const worker = leader.worker()
   await worker.settle('accept', await worker.take())
-  const problem = 'dead letters wait: dlq.jobs does not take them: NOT_ENOUGH_REPLICAS'
+  const problem = 'dead letters are on hold: dlq.jobs is not accepting writes: NOT_ENOUGH_REPLICAS'
   expect(leader.report()).toMatchObject({ startOffset: 0, record: { state: 'archiving', problem } })
   expect(leader.logger.lines).toEqual([problem])
   leader.log.changeLeader()
@@ -134,8 +134,8 @@ test.each([
     'dlq.missing',
     'dlq.missing does not exist. Create it: gregor topics create dlq.missing --config errors.deadletterqueue.group.enable=true'
   ],
-  ['dlq.closed', 'dlq.closed takes no dead letters. Set its config errors.deadletterqueue.group.enable=true'],
-  ['failed', 'failed does not begin with "dlq.". Change errors.deadletterqueue.topic.name of the group']
+  ['dlq.closed', 'dlq.closed does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true'],
+  ['failed', `failed does not start with "dlq.". Change the group's errors.deadletterqueue.topic.name`]
 ])('errors.deadletterqueue.group.enable: letters for %s are dropped, counted and logged once', async (name, advice) => {
   const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': name } })
   leader.addTopic('dlq.closed', {})
@@ -213,7 +213,7 @@ test('a record that is due after its retention becomes a dead letter with a copy
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
   await leader.pass(1)
-  expect(messagesOf(leader)).toEqual(['0 job: Offset is due later than its topic keeps records.'])
+  expect(messagesOf(leader)).toEqual(['0 job: Offset is scheduled for delivery after the retention period of its topic.'])
   expect(await leader.worker('b').take()).toBe('1')
 })
 
@@ -229,7 +229,7 @@ test('a longer retention saves such a record, and a shorter one gives up those t
   await leader.pass(8 * dayMs)
   expect(leader.letters).toEqual([])
   await retain(1)
-  expect(messagesOf(leader)).toEqual(['0 job: Offset is due later than its topic keeps records.'])
+  expect(messagesOf(leader)).toEqual(['0 job: Offset is scheduled for delivery after the retention period of its topic.'])
 })
 
 test('all records that are deleted before they are done are counted, and scheduled ones get a letter', async () => {

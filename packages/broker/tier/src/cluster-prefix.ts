@@ -55,10 +55,10 @@ export class ClusterPrefix {
     const untilMs = clock.monotonicMs() + MARKER_HOLDS_MS
     const { owner, root } = await claimPrefix(this.#options, { owner: clusterId, root: this.#known?.root ?? clusterId })
     if (owner !== clusterId) {
-      const what = folderOf(prefix) === '' ? 'the bucket' : `the prefix ${folderOf(prefix)} of the bucket`
+      const what = folderOf(prefix) === '' ? 'the bucket' : `the bucket prefix ${folderOf(prefix)}`
       throw new BucketError(
         'forbidden',
-        `${what} belongs to the cluster ${owner}, and this is the cluster ${clusterId}. ` +
+        `${what} belongs to cluster ${owner}, but this is cluster ${clusterId}. ` +
           'Give each cluster its own gregor.tier.prefix or, if that cluster is lost, take over its topics with `gregor restore`'
       )
     }
@@ -68,7 +68,7 @@ export class ClusterPrefix {
 
   #clusterId(): string {
     const id = this.#options.clusterId()
-    if (id === undefined) throw new BucketError('unavailable', 'the cluster has no id yet: it waits for its quorum')
+    if (id === undefined) throw new BucketError('unavailable', 'the cluster has no id yet: it is waiting for its quorum')
     return id
   }
 

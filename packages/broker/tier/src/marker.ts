@@ -28,7 +28,7 @@ export async function readMarker({ bucket, prefix }: BucketPlace): Promise<Marke
   if (marker !== undefined) return marker
   throw new BucketError(
     'forbidden',
-    `the object ${key} does not name a cluster. Put back its earlier content, or set gregor.tier.prefix to an unused prefix`
+    `the object ${key} does not contain a cluster id. Restore its previous content, or set gregor.tier.prefix to an unused prefix`
   )
 }
 
@@ -45,7 +45,7 @@ export async function claimPrefix(place: BucketPlace, wanted: Marker): Promise<M
   // Also after a success: a store that ignores the condition keeps the last of several writes.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
-  throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by somebody else`)
+  throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)
 }
 
 export function writeMarker(place: BucketPlace, { owner, root }: Marker, options = { ifAbsent: false }): Promise<void> {

@@ -24,16 +24,16 @@ const percent = (name: string, help: string): MetricDefinition => ({
 /** The metrics of tiered storage, from the leaders of partitions. Those that Kafka has too are named as by its usual JMX exporter rules. */
 export const tierMetrics = defineMetrics({
   copyBytes: counter('remotecopybytes', 'Bytes of records that were uploaded to the bucket.'),
-  copyRequests: counter('remotecopyrequests', 'Uploads that were begun.'),
+  copyRequests: counter('remotecopyrequests', 'Uploads started.'),
   copyErrors: counter('remotecopyerrors', 'Uploads that failed.'),
-  fetchBytes: counter('remotefetchbytes', 'Bytes of records that consumers got from the bucket, or from its cache.'),
+  fetchBytes: counter('remotefetchbytes', 'Bytes of records served to consumers from the bucket or its cache.'),
   fetchErrors: counter('remotefetcherrors', 'Reads from the bucket that failed.'),
-  deleteRequests: counter('remotedeleterequests', 'Deletions of objects that were begun.'),
-  deleteErrors: counter('remotedeleteerrors', 'Deletions of objects that failed.'),
-  copyLagBytes: gauge('remotecopylagbytes', 'Bytes of closed segments that the bucket lacks.'),
-  copyLagSegments: gauge('remotecopylagsegments', 'Closed segments that the bucket lacks.'),
-  deleteLagBytes: gauge('remotedeletelagbytes', 'Bytes of objects that are to be deleted.'),
-  deleteLagSegments: gauge('remotedeletelagsegments', 'Objects that are to be deleted.'),
+  deleteRequests: counter('remotedeleterequests', 'Object deletions started.'),
+  deleteErrors: counter('remotedeleteerrors', 'Object deletions that failed.'),
+  copyLagBytes: gauge('remotecopylagbytes', 'Bytes of closed segments not yet uploaded to the bucket.'),
+  copyLagSegments: gauge('remotecopylagsegments', 'Closed segments not yet uploaded to the bucket.'),
+  deleteLagBytes: gauge('remotedeletelagbytes', 'Bytes of objects pending deletion.'),
+  deleteLagSegments: gauge('remotedeletelagsegments', 'Objects pending deletion.'),
   sizeBytes: gauge('remotelogsizebytes', 'Bytes of records in the bucket.'),
   objects: gauge('remotelogmetadatacount', 'Segments in the bucket.'),
   fetchRequests: {
@@ -44,22 +44,22 @@ export const tierMetrics = defineMetrics({
   failing: {
     name: 'gregor_tier_failing_partitions',
     type: 'gauge',
-    help: 'Partitions whose last list, upload, delete or read in the bucket has failed.',
+    help: 'Partitions whose most recent list, upload, delete or read operation on the bucket failed.',
     labels: ['activity']
   },
   causes: {
     name: 'gregor_tier_failure_causes',
     type: 'gauge',
-    help: 'The same partitions by cause: unavailable, forbidden, full, no-bucket, missing or other.',
+    help: 'Partitions with a failed bucket operation, by cause: unavailable, forbidden, full, no-bucket, missing or other.',
     labels: ['cause']
   },
   behindSeconds: {
     name: 'gregor_tier_uploads_behind_seconds',
     type: 'gauge',
-    help: 'For how long a partition of the topic has had closed segments that wait for their upload, without a break.',
+    help: 'How long a partition of the topic has continuously had closed segments waiting to be uploaded.',
     labels
   },
-  retentionPercent: percent('retentionsizeinpercent', 'The size in both tiers, in percent of retention.bytes.'),
-  localRetentionPercent: percent('localretentionsizeinpercent', 'The local size, in percent of local.retention.bytes.'),
-  cacheBytes: { name: 'gregor_tier_cache_bytes', type: 'gauge', help: 'Bytes from the bucket in the cache on disk.' }
+  retentionPercent: percent('retentionsizeinpercent', 'Combined local and remote size, as a percentage of retention.bytes.'),
+  localRetentionPercent: percent('localretentionsizeinpercent', 'Local size, as a percentage of local.retention.bytes.'),
+  cacheBytes: { name: 'gregor_tier_cache_bytes', type: 'gauge', help: 'Bytes of bucket data in the disk cache.' }
 })

@@ -39,7 +39,7 @@ export class Remains {
             asError(error),
             this.#waiting.get(signal)?.problem.sinceMs ?? clock.wallMs()
           )
-          const message = `the elected leader has an empty log, and serves no clients until it knows where the bucket ends: ${failure.message}`
+          const message = `the elected leader has an empty log and will not serve clients until it knows the last offset in the bucket: ${failure.message}`
           const problem = { ...failure, message }
           this.#waiting.set(signal, { log, problem })
           if (!signal.aborted) this.#onProblem(log, problem)

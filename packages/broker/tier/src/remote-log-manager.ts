@@ -88,7 +88,7 @@ export class RemoteLogManager {
     if (problem === undefined) {
       if (this.#warnedMs === undefined || [...this.#led.values()].some((led) => led?.hasProblems === true)) return
       this.#warnedMs = undefined
-      return logger.info({}, 'the bucket works again')
+      return logger.info({}, 'the bucket is working again')
     }
     if (nowMs - (this.#warnedMs ?? -Infinity) < WARNING_PAUSE_MS) return
     this.#warnedMs = nowMs

@@ -35,7 +35,7 @@ describe('the prefix of a cluster', () => {
     expect(claims).toMatchObject([
       { value: 'A' },
       {
-        reason: { fault: 'forbidden', message: expect.stringContaining('team/ of the bucket belongs to the cluster A') }
+        reason: { fault: 'forbidden', message: expect.stringContaining('the bucket prefix team/ belongs to cluster A') }
       },
       { value: 'A' }
     ])
@@ -58,7 +58,7 @@ describe('the prefix of a cluster', () => {
     expect(bucket.objects.size).toBe(0)
     bucket.intercept = intercept
     bucket.objects.set('team/gregor-cluster.json', Buffer.from('null'))
-    await expect(node.bucket.put('k', body)).rejects.toThrow('does not name a cluster')
+    await expect(node.bucket.put('k', body)).rejects.toThrow('does not contain a cluster id')
     bucket.objects.clear()
     expect(await node.claim()).toBe('A')
   })
@@ -71,7 +71,7 @@ describe('the prefix of a cluster', () => {
     await heir.takeOver()
     expect(String(await nodeOf('B').bucket.get('k'))).toBe('x')
     clock.nowMs += 60_000
-    await expect(lost.bucket.delete('k')).rejects.toThrow('belongs to the cluster B')
+    await expect(lost.bucket.delete('k')).rejects.toThrow('belongs to cluster B')
 
     bucket.objects.delete('team/gregor-cluster.json')
     expect(await heir.claim()).toBe('A')

@@ -254,6 +254,6 @@ describe('look-ups by time', () => {
     leader.before = () => new Promise(() => {})
     const outcome = leader.cold.offsetForTimestamp(TimestampMs(0)).catch((error: Error) => error.message)
     await leader.pass(2000)
-    expect(await outcome).toBe('the bucket did not answer within 2000 ms')
+    expect(await outcome).toBe('the bucket did not respond within 2000 ms')
   })
 })

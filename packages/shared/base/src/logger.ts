@@ -52,7 +52,7 @@ export class LoggerTree {
   setLevel(name: string, level: LogLevel | undefined): void {
     invariant(
       this.#own.has(name) && (name !== rootName || level !== undefined),
-      'the logger does not exist, or root loses its level',
+      'the logger does not exist, or the root logger would have no level',
       {
         name
       }

@@ -118,7 +118,7 @@ export class ShortageRetry {
     const nowMs = clock.monotonicMs()
     if (nowMs - (this.#loggedMs.get(key) ?? -Infinity) < QUIET_MS) return
     this.#loggedMs.set(key, nowMs)
-    logger.warn({ code, where }, `file operations are waiting, and continue as soon as possible: ${advice}`)
+    logger.warn({ code, where }, `file operations are paused and will resume as soon as possible: ${advice}`)
   }
 }
 

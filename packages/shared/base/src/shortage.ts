@@ -8,12 +8,12 @@ interface Passing {
 const passing = {
   ENFILE: {
     text: 'Too many open files in system',
-    advice: 'all processes of the machine together have reached the limit of open files: raise fs.file-max (sysctl)'
+    advice: 'the system-wide limit on open files has been reached: raise fs.file-max (sysctl)'
   },
   EMFILE: {
     text: 'Too many open files',
     advice:
-      'the process has reached its limit of open files and connections: raise it (LimitNOFILE of systemd, ulimit -n, --ulimit nofile of Docker)'
+      'the process has reached its limit of open files and connections: raise it (LimitNOFILE in systemd, ulimit -n, --ulimit nofile in Docker)'
   },
   ENOSPC: {
     text: 'No space left on device',
@@ -21,7 +21,7 @@ const passing = {
   },
   EDQUOT: {
     text: 'Disk quota exceeded',
-    advice: "the quota of the broker's user is used up: raise it, or shorten the retention of topics"
+    advice: "the disk quota of the broker's user is exhausted: raise it, or shorten the retention of topics"
   },
   ENOMEM: {
     text: 'Cannot allocate memory',

@@ -14,7 +14,7 @@ export function randomUuid(random: Random): string {
 /** The 16 bytes of a uuid in Kafka's text form; throws a RangeError when `text` is not one. */
 export function uuidToBytes(text: string): Buffer {
   const bytes = Buffer.from(text, 'base64url')
-  if (bytes.length !== 16) throw new RangeError(`not a uuid of 16 bytes in base64: ${JSON.stringify(text)}`)
+  if (bytes.length !== 16) throw new RangeError(`not a 16-byte uuid in base64: ${JSON.stringify(text)}`)
   return bytes
 }
 

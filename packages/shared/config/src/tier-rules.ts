@@ -6,7 +6,7 @@ const UNLIMITED = -1
 /** Why the configs in force of a tiered topic do not fit together (KIP-405, 950, 1241). */
 export function tieredConfigProblem(config: TopicConfigValues): string | undefined {
   if (config['cleanup.policy'].includes('compact')) {
-    return 'A topic with remote.storage.enable=true needs cleanup.policy=delete or an empty one: objects in the bucket are never compacted'
+    return 'A topic with remote.storage.enable=true needs cleanup.policy=delete or an empty policy: objects in the bucket are never compacted'
   }
   return limitProblem(config, 'ms') ?? limitProblem(config, 'bytes')
 }
@@ -19,10 +19,10 @@ function limitProblem(config: TopicConfigValues, unit: 'ms' | 'bytes'): string |
   ] as const
   const [total, local, lag] = [config[totalKey], config[localKey], config[lagKey]]
   if (total >= 0 && (local === UNLIMITED || local > total)) {
-    return `${localKey} (${local === UNLIMITED ? '-1, no limit' : local}) must not be above ${totalKey} (${total}), which counts for brokers and bucket together`
+    return `${localKey} (${local === UNLIMITED ? '-1, no limit' : local}) must not be above ${totalKey} (${total}), which applies to local and remote data together`
   }
   if (config['remote.log.copy.disable'] && local !== AS_RETENTION && local !== total) {
-    return `With remote.log.copy.disable=true new records stay on the brokers as long as ${totalKey} says: set ${localKey} to -2, or both to the same value`
+    return `With remote.log.copy.disable=true, new records stay on the brokers until ${totalKey} is reached: set ${localKey} to -2, or set both to the same value`
   }
   const [keptKey, kept] = local === AS_RETENTION ? [totalKey, total] : [localKey, local]
   if (kept < 0 || lag <= kept) return undefined

@@ -104,11 +104,11 @@ const ALL_DIRS = '*'
 /** What is wrong with a value of `cordoned.log.dirs` (KIP-1066), as the rest of a sentence. `logDirs`: those of the broker, where they are known. */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {
-    return cordoned.length > 1 ? `has ${ALL_DIRS} and more: ${ALL_DIRS} stands for all log dirs, alone` : undefined
+    return cordoned.length > 1 ? `combines ${ALL_DIRS} with other entries: ${ALL_DIRS} means all log dirs and must be the only entry` : undefined
   }
   const strange = logDirs === undefined ? [] : cordoned.filter((dir) => !logDirs.includes(dir))
   if (strange.length === 0) return undefined
-  return `has ${strange.join(', ')}, but the log dirs of the broker are ${logDirs?.join(', ')}`
+  return `contains ${strange.join(', ')}, but the broker's log dirs are ${logDirs?.join(', ')}`
 }
 
 function membersOf(list: string): string[] {

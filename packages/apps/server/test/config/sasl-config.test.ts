@@ -49,7 +49,7 @@ describe('the login of clients', () => {
   })
 
   test.each([
-    [[], 'names GSSAPI, which Gregor does not have: set it to SCRAM-SHA-512'],
+    [[], 'contains GSSAPI, which Gregor does not support: set it to SCRAM-SHA-512'],
     [['sasl.enabled.mechanisms='], 'is empty'],
     [['sasl.enabled.mechanisms=PLAIN'], 'listener.name.external.plain.sasl.jaas.config: is required for PLAIN'],
     [
@@ -108,7 +108,7 @@ describe('the login of clients', () => {
       'sasl.enabled.mechanisms=PLAIN',
       `listener.name.external.plain.sasl.jaas.config=${plain} required username="b" password="x";`
     )
-    expect(warnings.join()).toContain('nobody can log in by PLAIN at EXTERNAL')
+    expect(warnings.join()).toContain('no client can log in with PLAIN on EXTERNAL')
   })
 })
 
@@ -149,7 +149,7 @@ describe('OAUTHBEARER', () => {
 
   test.each([
     ['sasl.oauthbearer.jwks.endpoint.url', '', 'is required for OAUTHBEARER: where the provider'],
-    ['sasl.oauthbearer.jwks.endpoint.url', 'keys.json', 'must be a URL'],
+    ['sasl.oauthbearer.jwks.endpoint.url', 'keys.json', 'must be an https, http or file URL'],
     ['sasl.oauthbearer.jwks.endpoint.url', 'https://user:word@provider.example/keys', 'without a user name'],
     ['sasl.oauthbearer.expected.issuer', '', 'is required for OAUTHBEARER: the iss'],
     ['sasl.oauthbearer.expected.audience', '', 'is required for OAUTHBEARER: the aud']

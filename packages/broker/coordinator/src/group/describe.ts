@@ -20,7 +20,7 @@ export function describeGroup(context: GroupContext, { groupId, requestId, versi
     const message =
       type === 'classic'
         ? `Group ${groupId} not found.`
-        : `Group ${groupId} is not a classic group: describe it by ${describedBy[type]}`
+        : `Group ${groupId} is not a classic group: use ${describedBy[type]}`
     context.respond(requestId, describeFailure(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message))
     return
   }

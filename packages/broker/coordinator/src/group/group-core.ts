@@ -149,7 +149,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
     for (const member of group.members.values()) extendSession(context, group, member)
     if (group.members.size > context.settings['group.max.size']) {
       prepareRebalance(context, group, 'more members than group.max.size')
-    } else if (leader === null) prepareRebalance(context, group, 'nobody has assigned partitions in this generation')
+    } else if (leader === null) prepareRebalance(context, group, 'no assignment was received for this generation')
   }
 }
 

@@ -42,7 +42,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
     appendFailed({ partition, errorCode }) {
       const { name } = errorInfo(errorCode)
       failures(name).inc()
-      logger.warn({ partition, error: name }, 'Records of groups were not committed')
+      logger.warn({ partition, error: name }, 'Failed to commit group records')
     }
   }
 }
@@ -61,22 +61,22 @@ function logEvent(logger: Logger, { type, ...rest }: GroupEvent, partition: numb
   const fields = { ...rest, partition }
   switch (type) {
     case 'rebalance-started':
-      return logger.info(fields, 'Group rebalances')
+      return logger.info(fields, 'Group is rebalancing')
     case 'generation-formed':
-      return logger.info(fields, 'Group formed a generation')
+      return logger.info(fields, 'Group started a new generation')
     case 'assignment-stored':
       return logger.debug(fields, 'Group is stable')
     case 'target-assigned':
     case 'share-target-assigned':
       return logger.info(fields, 'Group has a new target assignment')
     case 'assignment-failed':
-      return logger.warn(fields, 'Assignment of the group could not be stored')
+      return logger.warn(fields, 'Failed to store the group assignment')
     case 'became-empty':
       return logger.info(fields, 'Group is empty')
     case 'member-joined':
       return logger.debug(fields, 'Member joined group')
     case 'change-refused':
-      return logger.warn(fields, 'A change to the group was refused by the log')
+      return logger.warn(fields, 'The log rejected a change to the group')
     case 'member-removed':
       return logger.info(fields, 'Member removed from group')
     case 'group-migrated':
@@ -84,11 +84,11 @@ function logEvent(logger: Logger, { type, ...rest }: GroupEvent, partition: numb
     case 'group-deleted':
       return logger.info(fields, 'Group deleted')
     case 'share-states-failed':
-      return logger.warn(fields, 'The state of a share group could not be changed')
+      return logger.warn(fields, 'Failed to change the state of a share group')
     case 'offsets-set':
-      return logger.info(fields, 'Offsets of the share group set')
+      return logger.info(fields, 'Share group offsets set')
     case 'offsets-removed':
-      return logger.info(fields, 'Offsets of the group removed')
+      return logger.info(fields, 'Group offsets removed')
     default:
       return unreachable(type)
   }

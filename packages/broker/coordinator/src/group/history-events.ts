@@ -55,22 +55,22 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
     case 'became-empty':
       return { what: 'empty', detail: 'no members' }
     case 'group-migrated':
-      return { what: 'migrated', detail: `a ${event.to} group from here on, ${members(event)}` }
+      return { what: 'migrated', detail: `now a ${event.to} group, ${members(event)}` }
     case 'assignment-failed':
       return { what: 'refused', detail: `the assignment could not be stored (error ${event.errorCode})` }
     case 'change-refused':
       return {
         what: 'refused',
-        detail: `the log refused the last change (error ${event.errorCode}): it is taken back`
+        detail: `the log rejected the last change (error ${event.errorCode}), which was rolled back`
       }
     case 'share-states-failed':
-      return { what: 'refused', detail: `the state of its partitions could not be changed: ${event.reason}` }
+      return { what: 'refused', detail: `the share partition state could not be changed: ${event.reason}` }
     case 'offsets-set':
       return { what: 'offsets set', detail: `${event.count} offsets` }
     case 'offsets-removed':
       return { what: 'offsets removed', detail: `${event.count} offsets, ${event.cause}` }
     case 'member-joined':
-      return { what: 'joined', detail: `by the ${event.protocol} protocol`, ...identity(event) }
+      return { what: 'joined', detail: `using the ${event.protocol} protocol`, ...identity(event) }
     case 'member-removed': {
       const { cause, reason } = event
       const said = reason === null || reason === '' ? '' : ` (client: ${reason.slice(0, REASON_MAX)})`

@@ -51,7 +51,7 @@ export class LagMeter {
       this.publish(await this.measure(measured))
       metrics.gauge(groupCoordinatorMetrics.lagGroupsLeftOut).set(all.length - measured.length)
     } catch (error) {
-      this.options.logger.debug({ err: error }, 'Could not measure the lag of groups')
+      this.options.logger.debug({ err: error }, 'Could not measure group lag')
     } finally {
       this.asking = false
     }
@@ -87,7 +87,7 @@ export class LagMeter {
         lags.push([position.group, { records, seconds, retentionUsed }])
       }
     } catch (error) {
-      logger.debug({ leader, err: error }, 'Could not ask a leader for the lag of groups')
+      logger.debug({ leader, err: error }, 'Could not query a partition leader for group lag')
     }
     return lags
   }

@@ -184,17 +184,17 @@ export class MarkerWriter {
     this.options.onFailure(name)
     const fields = { topic, partition, transactionalId: task.transactionalId, error: name }
     if (outcome === 'fenced') {
-      this.options.logger.warn(fields, 'Another coordinator ends this transaction')
+      this.options.logger.warn(fields, 'Another coordinator is completing this transaction')
       return this.drop(item.ending)
     }
     if (outcome === 'superseded') {
       this.options.logger.warn(
         fields,
-        'A partition knows a later epoch of the producer: the transaction has already ended there'
+        'A partition has a newer producer epoch, so the transaction has already ended on that partition'
       )
       return this.done(item)
     }
-    this.options.logger.debug(fields, 'A marker was not written; trying again')
+    this.options.logger.debug(fields, 'Failed to write a transaction marker; retrying')
     return this.strand(item)
   }
 

@@ -58,7 +58,7 @@ function decodeOrWarn<Record>(
   try {
     return codec.decode(key, value)
   } catch (error) {
-    logger.warn({ offset, err: error }, 'Passed over a coordinator record that cannot be read')
+    logger.warn({ offset, err: error }, 'Skipped a coordinator record that cannot be read')
     return undefined
   }
 }

@@ -106,7 +106,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
       batchBytesMax,
       queuedBytesMax,
       onFault: (errorCode) => {
-        logger.warn({ partition, error: errorInfo(errorCode).name }, 'Append failed: loading the coordinator again')
+        logger.warn({ partition, error: errorInfo(errorCode).name }, 'Append failed; reloading the coordinator')
         this.loadLater(partition, leadership)
       }
     })
@@ -117,7 +117,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
       },
       (error: unknown) => {
         if (leadership.shard !== shard) return
-        logger.error({ partition, err: error }, 'Cannot load the coordinator from its partition; trying again')
+        logger.error({ partition, err: error }, 'Cannot load the coordinator from its partition; retrying')
         shard.close(ErrorCode.NOT_COORDINATOR)
         this.loadLater(partition, leadership)
       }

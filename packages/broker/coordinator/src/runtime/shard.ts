@@ -222,7 +222,7 @@ export class CoordinatorShard<Record, Input, Event> {
       return records.map((record) => ({ ...codec.encode(record), timestamp }))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      logger.warn({ err: error }, 'Refused a change that does not fit its record format')
+      logger.warn({ err: error }, 'Rejected a change that cannot be encoded in its record format')
       return error.code
     }
   }

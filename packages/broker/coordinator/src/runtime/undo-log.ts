@@ -41,7 +41,7 @@ export class UndoLog {
 
   /** Makes all changes before `position` final. */
   commit(position: number): void {
-    invariant(position <= this.position, 'commit of changes that were made', { position, end: this.position })
+    invariant(position <= this.position, 'only changes that were made can be committed', { position, end: this.position })
     if (position <= this.first) return
     for (const { map, key } of this.changes.splice(0, position - this.first)) map.commitOldest(key)
     this.first = position
@@ -49,7 +49,7 @@ export class UndoLog {
 
   /** Undoes all changes from `position` on, newest first. */
   rollback(position: number): void {
-    invariant(position >= this.first, 'rollback of uncommitted changes only', { position, first: this.first })
+    invariant(position >= this.first, 'only uncommitted changes can be rolled back', { position, first: this.first })
     while (this.position > position) {
       const { map, key } = this.changes.pop()!
       map.rollbackNewest(key)

@@ -56,7 +56,7 @@ export function prepareFencingAbort(
 ): void {
   const { transaction, freshProducerId, cause, answers } = options
   const needsNext = isExhausted(transaction.producerEpoch)
-  invariant(!needsNext || freshProducerId !== undefined, 'a producer id follows one without epochs', {
+  invariant(!needsNext || freshProducerId !== undefined, 'a producer id whose epochs are exhausted has a successor', {
     transactionalId
   })
   const value = prepared(transaction, {

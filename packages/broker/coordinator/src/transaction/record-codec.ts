@@ -56,7 +56,7 @@ function decodeValue(bytes: Buffer): TransactionMetadata {
   const value = decodeVersioned(decodeTransactionLogValue, bytes)
   const state = stateOfNumber(value.transactionStatus)
   if (state === undefined) {
-    throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `there is no transaction state ${value.transactionStatus}`)
+    throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `unknown transaction state ${value.transactionStatus}`)
   }
   const { producerId, previousProducerId, nextProducerId, producerEpoch } = value
   const topics = (value.transactionPartitions ?? []).map(({ topic, partitionIds }) => ({

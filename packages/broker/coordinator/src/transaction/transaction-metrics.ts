@@ -25,7 +25,7 @@ export const transactionCoordinatorMetrics = defineMetrics({
   fenced: {
     name: 'gregor_transaction_coordinator_aborts_total',
     type: 'counter',
-    help: 'Transactions that the coordinator aborted by itself, by cause.',
+    help: 'Transactions that the coordinator aborted on its own initiative, by cause.',
     labels: ['cause']
   },
   markersPending: {
@@ -36,18 +36,18 @@ export const transactionCoordinatorMetrics = defineMetrics({
   markersStranded: {
     name: 'kafka_coordinator_transaction_transactionmarkerchannelmanager_unknowndestinationqueuesize',
     type: 'gauge',
-    help: 'Markers that wait for a leader of their partition, or for the next attempt.'
+    help: 'Markers waiting for their partition to have a leader, or for the next attempt.'
   },
   markerFailures: {
     name: 'gregor_transaction_coordinator_marker_failures_total',
     type: 'counter',
-    help: 'Markers that were refused or not answered, by error.',
+    help: 'Markers that were rejected or got no response, by error.',
     labels: ['error']
   },
   appendFailures: {
     name: 'gregor_transaction_coordinator_append_failures_total',
     type: 'counter',
-    help: 'Batches that the log refused or did not commit in time, by error.',
+    help: 'Batches that the log rejected or did not commit in time, by error.',
     labels: ['error']
   },
   loadSeconds: {

@@ -25,7 +25,7 @@ export function createTransactionObserver(options: {
   }: Exclude<TransactionEvent, { type: 'markers-due' | 'producer-id-due' }>): void => {
     switch (type) {
       case 'initialized':
-        return logger.info(fields, 'Producer of transactional id initialized')
+        return logger.info(fields, 'Initialized the producer for a transactional id')
       case 'completed':
         return logger.debug(fields, 'Transaction is complete')
       case 'aborting':
@@ -54,7 +54,7 @@ export function createTransactionObserver(options: {
     appendFailed({ partition, errorCode }) {
       const { name } = errorInfo(errorCode)
       metrics.counter(table.appendFailures, { error: name }).inc()
-      logger.warn({ partition, error: name }, 'Records of transactions were not committed')
+      logger.warn({ partition, error: name }, 'Failed to commit transaction state records')
     }
   }
 }

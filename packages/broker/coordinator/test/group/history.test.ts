@@ -16,7 +16,7 @@ test('tells who joined a classic group, why it rebalanced, and who left with whi
   story.leave({ memberId: member.memberId, reason: 'scaling down' })
   const { memberId } = member
   expect(told(story)).toEqual([
-    `0 joined ${memberId}: by the classic protocol`,
+    `0 joined ${memberId}: using the classic protocol`,
     `0 rebalance -: new member ${memberId}`,
     `1 generation -: 1 member, led by ${memberId}, eager`,
     `1 left ${memberId}: left (client: scaling down)`,
@@ -48,14 +48,14 @@ test('tells of a consumer group: assignments, time-outs, instances that are repl
   story.advance(45_000)
   const events = told(story).slice(3)
   expect(events).toEqual([
-    '1 joined a: by the consumer protocol',
+    '1 joined a: using the consumer protocol',
     '2 assigned -: 2 members, uniform',
-    '1 migrated -: a consumer group from here on, 1 member',
+    '1 migrated -: now a consumer group, 1 member',
     '2 left a: replaced by a new instance',
-    '2 joined b: by the consumer protocol',
+    '2 joined b: using the consumer protocol',
     '2 left b: session timeout',
-    '2 migrated -: a classic group from here on, 1 member',
-    '2 rebalance -: the last member of the consumer protocol has left'
+    '2 migrated -: now a classic group, 1 member',
+    '2 rebalance -: the last member using the consumer protocol has left'
   ])
 })
 
@@ -69,7 +69,7 @@ test('says so when the log refuses what was told', () => {
   expect(told(story).slice(-3)).toEqual([
     '1 left a: left',
     '2 empty -: no members',
-    `1 refused -: the log refused the last change (error ${ErrorCode.COORDINATOR_NOT_AVAILABLE}): it is taken back`
+    `1 refused -: the log rejected the last change (error ${ErrorCode.COORDINATOR_NOT_AVAILABLE}), which was rolled back`
   ])
 })
 
@@ -81,7 +81,7 @@ test('group.history.events: keeps the newest events of a group, and nothing of o
     member.leave(story)
   }
   expect(told(story)).toEqual([
-    '4 joined a: by the consumer protocol',
+    '4 joined a: using the consumer protocol',
     '5 assigned -: 1 member, uniform',
     '5 left a: left',
     '6 empty -: no members'

@@ -215,7 +215,7 @@ describe('a shard of a coordinator', () => {
     ])
     const story = await Story.loaded({ log })
     expect([...story.core.map.keys()]).toEqual(['good'])
-    expect(story.warnings).toEqual(['Passed over a coordinator record that cannot be read'])
+    expect(story.warnings).toEqual(['Skipped a coordinator record that cannot be read'])
   })
 
   test('does not start from a corrupt batch', async () => {

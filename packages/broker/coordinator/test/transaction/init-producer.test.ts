@@ -146,6 +146,6 @@ describe('InitProducerId', () => {
     expect(transactionRecordCodec.decode(Buffer.from('000100', 'hex'), null)).toBeUndefined()
     const broken = Buffer.from(value!)
     broken[16] = 9
-    expect(() => transactionRecordCodec.decode(key, broken)).toThrow('there is no transaction state 9')
+    expect(() => transactionRecordCodec.decode(key, broken)).toThrow('unknown transaction state 9')
   })
 })

@@ -25,9 +25,9 @@ export function allowCommand({
 
 /** Which ACL has to go before anything can allow it. */
 export function denyingText({ principal, host, resourceName, patternType }: Acl): string {
-  const pattern = patternType === AclPatternType.prefixed ? `names that begin with ${resourceName}` : resourceName
+  const pattern = patternType === AclPatternType.prefixed ? `names that start with ${resourceName}` : resourceName
   const where = host === wildcard ? '' : ` at ${host}`
-  return `An ACL denies it to ${principal}${where} for ${pattern}. Remove that with kafka-acls --remove --deny-principal`
+  return `An ACL denies this operation to ${principal}${where} for ${pattern}. Remove the ACL with kafka-acls --remove --deny-principal`
 }
 
 /** A word for a shell. */

@@ -86,7 +86,7 @@ export class ClientRights {
     const what = right.resource === 'cluster' ? 'the cluster' : `${resourceWords[right.resource]} ${name}`
     return {
       errorCode: right.errorCode,
-      errorMessage: `${this.principal} lacks the right ${right.name} on ${what}. An administrator can grant it with kafka-acls`
+      errorMessage: `${this.principal} does not have ${right.name} permission on ${what}. An administrator can grant it with kafka-acls`
     }
   }
 
@@ -115,7 +115,7 @@ export class ClientRights {
     this.#audit.refused(
       `${principal} ${right.name} ${resource}`,
       { ...actor(this.#connection), principal, operation: right.name, resource },
-      `A client was refused. ${remedy}`
+      `A client was denied access. ${remedy}`
     )
   }
 }

@@ -122,11 +122,11 @@ export class AuditTopic {
     this.#problem = problem
     const { name: topic, logger } = this.#options
     if (problem !== undefined) {
-      logger.warn({ topic }, `audit lines cannot be written to ${topic}, and wait: ${problem}`)
+      logger.warn({ topic }, `audit entries cannot be written to ${topic} and are being queued: ${problem}`)
       return
     }
     const lost = this.#lost
     this.#lost = 0
-    logger.info({ topic, lost }, `audit lines are written to ${topic} again. The log has those that are missing`)
+    logger.info({ topic, lost }, `audit entries are being written to ${topic} again. Any missing entries are in the broker log`)
   }
 }

@@ -20,7 +20,7 @@ export function oauthBearerMechanism(options: {
 
   async function logIn(bytes: Buffer): Promise<SaslStep> {
     const message = parseMessage(bytes.toString())
-    if (message === undefined) return refused('The message is not that of OAUTHBEARER, which has a token')
+    if (message === undefined) return refused('Invalid OAUTHBEARER message: expected a bearer token')
     const checked = await checker!.check(message.token)
     if (!checked.ok) return refused(checked.error.why, checked.error.user)
     const { user } = checked.value

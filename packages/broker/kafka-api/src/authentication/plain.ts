@@ -16,7 +16,7 @@ export function plainMechanism(options: {
   function logIn(message: Buffer): SaslStep {
     const [authorizationId, user, password, ...others] = message.toString().split('\0')
     if (authorizationId === undefined || user === undefined || password === undefined || others.length > 0) {
-      return refused('The message is not that of PLAIN: authorization id, user name and password, separated by NUL')
+      return refused('Invalid PLAIN message: expected authorization id, user name and password, separated by NUL')
     }
     if (authorizationId !== '' && authorizationId !== user) return refused(otherIdentity, user)
     const known = digests.get(user)

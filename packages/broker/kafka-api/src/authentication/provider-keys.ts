@@ -58,7 +58,7 @@ export class ProviderKeys {
 
   get #known(): LocalJWKSet {
     if (this.#keys !== undefined) return this.#keys
-    throw new Error(`the keys of the provider cannot be read: ${this.#problem}`)
+    throw new Error(`the identity provider's keys cannot be read: ${this.#problem}`)
   }
 
   #mayAskFor(kid = ''): boolean {
@@ -84,7 +84,7 @@ export class ProviderKeys {
     let againMs = refreshMs
     try {
       this.#keys = createLocalJWKSet(JSON.parse(await readUrl(keysUrl, { signal: this.#stopped.signal, tls })))
-      if (this.#problem !== undefined) logger.info({}, 'the keys of the provider can be read again')
+      if (this.#problem !== undefined) logger.info({}, "the identity provider's keys can be read again")
       this.#problem = undefined
       this.#retryMs = retryMs
     } catch (error) {
@@ -99,7 +99,7 @@ export class ProviderKeys {
   #fail(problem: string): void {
     if (problem === this.#problem || this.#stopped.signal.aborted) return
     this.#problem = problem
-    const effect = this.#keys === undefined ? 'nobody can log in by OAUTHBEARER' : 'the old ones stay in use'
-    this.#options.logger.error({}, `the keys of the provider cannot be read, and ${effect}: ${problem}`)
+    const effect = this.#keys === undefined ? 'no client can log in with OAUTHBEARER' : 'the previous keys remain in use'
+    this.#options.logger.error({}, `the identity provider's keys cannot be read, so ${effect}: ${problem}`)
   }
 }

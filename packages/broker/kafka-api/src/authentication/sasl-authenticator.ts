@@ -43,7 +43,7 @@ const LOGIN_KEYS: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.Sa
 
 const notLoggedIn = {
   errorCode: ErrorCode.ILLEGAL_SASL_STATE,
-  errorMessage: 'This listener serves only clients that have logged in: set security.protocol and sasl.mechanism'
+  errorMessage: 'This listener requires authentication: set security.protocol and sasl.mechanism'
 }
 
 /** Stands between a connection and the dispatcher: passes on what the client may send before and after its login. */
@@ -107,7 +107,7 @@ export class SaslAuthenticator implements RequestServer {
     if (first) onGone(() => this.#stopWatching?.())
     // A client may log in again with another credential: a new token, or its password.
     this.#stopWatching?.()
-    const why = byToken ? 'whose delegation token was expired or removed' : 'who was removed'
+    const why = byToken ? 'whose delegation token has expired or was removed' : 'whose account was removed'
     this.#stopWatching = watchRevocation?.(() => close(`is ${JSON.stringify(user)}, ${why}`))
     if (!first) return
     const client = addressText({ host: connection.remoteAddress, port: connection.remotePort })

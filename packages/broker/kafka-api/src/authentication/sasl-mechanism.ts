@@ -49,7 +49,7 @@ export interface SaslMechanism {
 export const refused = (why: string, user?: string): SaslStep => ({ type: 'refused', why, user })
 
 /** Users act in their own name only. */
-export const otherIdentity = 'The authorization id must be empty or the name of the user'
+export const otherIdentity = 'The authorization id must be empty or equal to the user name'
 
 /** One sentence for everything that may be wrong with a name and a password, so that nobody learns which names exist. */
 export const wrongCredentials = (mechanism: string): string =>

@@ -98,13 +98,13 @@ export class SaslSession {
     if (step.at === 'authenticated' && !this.#mayLogInAgain(nowMs)) return outOfOrder
     const mechanism = this.#mechanisms.find((candidate) => candidate.name === name)
     if (this.#login !== undefined && mechanism !== this.#login.mechanism) {
-      this.#end(`wanted to log in again by ${quoted(name)} after ${this.#login.mechanism.name}`)
+      this.#end(`tried to re-authenticate with ${quoted(name)} after logging in with ${this.#login.mechanism.name}`)
       return outOfOrder
     }
     if (mechanism === undefined) {
       // One more attempt is allowed, since some clients then try their next mechanism.
       const before = step.at === 'beginning' ? step.refusedMechanisms : 0
-      if (before > 0) this.#end(`wants to log in by ${quoted(name)}; this listener has ${mechanisms.join(', ')}`)
+      if (before > 0) this.#end(`tried to log in with ${quoted(name)}; this listener supports ${mechanisms.join(', ')}`)
       else this.#step = { at: 'beginning', refusedMechanisms: before + 1 }
       return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms }
     }
@@ -127,7 +127,7 @@ export class SaslSession {
       case 'refused': {
         const who = result.user === undefined ? '' : ` as ${quoted(result.user)}`
         this.#refusedUser = result.user
-        this.#end(`could not log in${who} by ${step.mechanism.name}: ${result.why}`)
+        this.#end(`could not log in${who} with ${step.mechanism.name}: ${result.why}`)
         const errorMessage = `Authentication failed: ${result.why}`
         return answer({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage })
       }
@@ -157,7 +157,7 @@ export class SaslSession {
     this.#end(
       this.#login === undefined
         ? `sent ${what} without logging in: set security.protocol, and sasl.mechanism to one of ${mechanisms}`
-        : `sent ${what} after its login had expired (connections.max.reauth.ms, or the end of its token)`
+        : `sent ${what} after its login had expired (connections.max.reauth.ms, or the expiry of its token)`
     )
   }
 
@@ -170,7 +170,7 @@ export class SaslSession {
   /** Whoever logs in again must be the same user. */
   #sameUser(result: SaslStep): SaslStep {
     if (result.type !== 'authenticated' || this.#login === undefined || result.user === this.#login.user) return result
-    return { type: 'refused', why: 'Another user cannot take over the connection', user: result.user }
+    return { type: 'refused', why: 'Cannot re-authenticate as a different user', user: result.user }
   }
 
   #end(why: string): void {

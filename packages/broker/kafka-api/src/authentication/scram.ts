@@ -32,12 +32,12 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
 
   async function begin(message: string): Promise<SaslStep> {
     const first = parseClientFirst(message)
-    if (first === undefined) return refused(`The first message is not one of ${mechanism} without channel binding`)
+    if (first === undefined) return refused(`The first message is not a valid ${mechanism} message without channel binding`)
     const { user, authorizationId, extensions, nonce } = first
     if (authorizationId !== '' && authorizationId !== user) return refused(otherIdentity, user)
     const byToken = /(?:^|,)tokenauth=true(?:,|$)/.test(extensions)
     if (byToken && tokenOf === undefined) {
-      return refused('This cluster has no delegation tokens (delegation.token.secret.key)', user)
+      return refused('Delegation tokens are not enabled on this cluster (delegation.token.secret.key)', user)
     }
     const token = byToken ? await tokenOf!(user) : undefined
     const known = byToken ? token?.credential : credentialOf(user)
@@ -52,12 +52,12 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   function finish(message: string, { first, answer, credential, isKnown, token, watchRevocation }: Begun): SaslStep {
     const { user } = first
     const final = parseClientFinal(message)
-    if (final === undefined) return refused(`The last message is not one of ${mechanism}`, user)
+    if (final === undefined) return refused(`The final message is not a valid ${mechanism} message`, user)
     // Whoever replays a recorded login has the nonce of another one (CVE-2024-56128). Only the end counts, since librdkafka before
     // 2.6.1 puts its own nonce in front once more.
-    if (!final.nonce.endsWith(first.nonce + options.nonce)) return refused('The nonce is that of another login', user)
+    if (!final.nonce.endsWith(first.nonce + options.nonce)) return refused('The nonce belongs to a different login attempt', user)
     if (final.header !== first.header)
-      return refused('The channel binding differs from that of the first message', user)
+      return refused('The channel binding does not match the first message', user)
     const authMessage = `${first.bare},${answer},${final.withoutProof}`
     const proven = isScramProof(mechanism, credential.storedKey, { authMessage, proof: final.proof })
     if (!proven || !isKnown) return refused(wrongCredentials(mechanism), user)

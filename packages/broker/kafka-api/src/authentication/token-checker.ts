@@ -52,7 +52,7 @@ export class TokenChecker {
         ...(audiences !== undefined && { audience: [...audiences] })
       })
       const user = this.#userOf(claims)
-      if (user === undefined) return err({ why: `The claim ${userClaim} of the token is no name`, user })
+      if (user === undefined) return err({ why: `The token's ${userClaim} claim is not a valid user name`, user })
       const leftMs = claims.exp! * 1000 - this.#clock.wallMs()
       // Where the clock of the provider is behind, a token counts although it has expired: then until nobody takes it any more.
       const validMs = leftMs > 0 ? leftMs : leftMs + clockSkewSeconds * 1000
@@ -93,15 +93,15 @@ export class TokenChecker {
     }
     if (error instanceof errors.JWTClaimValidationFailed) {
       const { claim, reason, payload } = error
-      if (reason === 'missing') return `The token has no ${claim}`
-      if (claim === 'iss') return `The issuer of the token is ${shown(payload.iss)}, and not ${shown(issuer)}`
-      if (claim === 'aud') return `The token is for ${shown(payload.aud)}, and not for ${shown(audiences)}`
-      if (claim === 'nbf') return `The token is valid only in ${Math.round(payload.nbf! - nowMs / 1000)} s`
+      if (reason === 'missing') return `The token has no ${claim} claim`
+      if (claim === 'iss') return `The token's issuer is ${shown(payload.iss)}, but ${shown(issuer)} is expected`
+      if (claim === 'aud') return `The token's audience is ${shown(payload.aud)}, but ${shown(audiences)} is expected`
+      if (claim === 'nbf') return `The token is not valid for another ${Math.round(payload.nbf! - nowMs / 1000)} s`
     }
-    if (error instanceof errors.JWTInvalid || error instanceof errors.JWSInvalid) return 'It is no signed token (JWT)'
-    if (error instanceof errors.JWSSignatureVerificationFailed) return 'The signature of the token is wrong'
+    if (error instanceof errors.JWTInvalid || error instanceof errors.JWSInvalid) return 'The token is not a signed JWT'
+    if (error instanceof errors.JWSSignatureVerificationFailed) return "The token's signature is invalid"
     if (error instanceof errors.JOSEAlgNotAllowed) {
-      return `The token is signed by ${shown(decodeProtectedHeader(token).alg)}; allowed are ${algorithms.join(', ')}`
+      return `The token is signed with ${shown(decodeProtectedHeader(token).alg)}; the allowed algorithms are ${algorithms.join(', ')}`
     }
     if (error instanceof errors.JWKSNoMatchingKey) {
       const { kid, alg } = decodeProtectedHeader(token)
@@ -109,7 +109,7 @@ export class TokenChecker {
       const address = new URL(keysUrl.pathname, keysUrl).href
       return `There is no key ${shown(kid)} for ${shown(alg)} at ${address}`
     }
-    return `The token cannot be checked: ${asError(error).message}`
+    return `The token cannot be verified: ${asError(error).message}`
   }
 }
 

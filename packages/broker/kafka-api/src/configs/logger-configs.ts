@@ -42,13 +42,13 @@ function problemOf(
   }
   if (configOperation === Operation.delete) {
     return name === 'root'
-      ? refuse(ErrorCode.INVALID_REQUEST, 'The root logger must have a level: set another one instead')
+      ? refuse(ErrorCode.INVALID_REQUEST, 'The level of the root logger cannot be deleted: set a different level instead')
       : undefined
   }
   if (logLevels.some((level) => level === value)) return undefined
   return refuse(
     ErrorCode.INVALID_CONFIG,
-    `Logger ${name} cannot have level ${value}. The levels are ${logLevels.join(', ')}`
+    `Logger ${name} cannot have level ${value}. Valid levels are ${logLevels.join(', ')}`
   )
 }
 

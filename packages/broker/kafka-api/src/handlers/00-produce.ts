@@ -206,7 +206,7 @@ function requestFault({ acks, transactionalId }: ProduceRequest): ProduceFault |
     return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; -1, 0 and 1 are allowed` }
   }
   if (transactionalId === null || acks === -1) return undefined
-  return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; transactions need all (-1)` }
+  return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; transactions require acks=all (-1)` }
 }
 
 /** Checks one partition, and adds its batch to the entries when it is valid. */

@@ -23,8 +23,8 @@ export const saslHandshakeHandler = serve(SaslHandshakeApi, ({ clock, audit }: P
   handle: ({ mechanism }, { connection, apiVersion }) => {
     if (connection.sasl !== undefined) return connection.sasl.handshake(mechanism, apiVersion, clock.monotonicMs())
     // The response has no room for a reason.
-    const why = `clients do not log in at ${connection.listener}: set security.protocol at the client to that of the listener`
-    audit.refusedLogin(`needless ${connection.remoteAddress}`, connection, `Refused a login: ${why}`)
+    const why = `listener ${connection.listener} does not use SASL: set the client's security.protocol to match the listener`
+    audit.refusedLogin(`needless ${connection.remoteAddress}`, connection, `Rejected a login: ${why}`)
     return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }
   },
   failed: ({ errorCode }) => ({ errorCode, mechanisms: [] })

@@ -48,7 +48,7 @@ async function newProducer({
   try {
     return { errorCode: ErrorCode.NONE, producerId: await producerIds.take(), producerEpoch: 0 }
   } catch (error) {
-    logger.debug({ err: error }, 'Cannot allocate producer ids: the controller did not answer')
+    logger.debug({ err: error }, 'Cannot allocate producer ids: the controller did not respond')
     return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 }
   }
 }

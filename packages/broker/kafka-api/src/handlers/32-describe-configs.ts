@@ -158,7 +158,7 @@ function findTopic({ nodeId, metadata: { image }, config }: Ports, name: string)
 }
 
 function findGroup({ nodeId, metadata: { image }, config }: Ports, name: string): Found {
-  if (name === '') return refuse(ErrorCode.INVALID_REQUEST, 'The name of the group is empty')
+  if (name === '') return refuse(ErrorCode.INVALID_REQUEST, 'The group name is empty')
   const overrides = image.configOverrides(ConfigResourceType.group, name)
   const sources = brokerConfigSources(image, nodeId, config)
   const entries = () => Array.from(allGroupKeys.values(), (key) => resolveGroupEntry(key, overrides, sources))
@@ -166,7 +166,7 @@ function findGroup({ nodeId, metadata: { image }, config }: Ports, name: string)
 }
 
 function findClientMetrics({ metadata: { image } }: Ports, name: string): Found {
-  if (name === '') return refuse(ErrorCode.INVALID_REQUEST, 'The name of the client metrics subscription is empty')
+  if (name === '') return refuse(ErrorCode.INVALID_REQUEST, 'The client metrics subscription name is empty')
   const overrides = image.configOverrides(ConfigResourceType.clientMetrics, name)
   const entries = () => Array.from(allClientMetricsKeys.values(), (key) => resolveClientMetricsEntry(key, overrides))
   return { entries, overrides, changeable: () => true }

@@ -17,7 +17,7 @@ export const saslAuthenticateHandler = serve(SaslAuthenticateApi, ({ clock }: { 
   handle: ({ authBytes }, { connection }) =>
     connection.sasl?.authenticate(authBytes, clock) ?? {
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
-      errorMessage: 'Clients do not log in at this listener: set security.protocol=PLAINTEXT',
+      errorMessage: 'This listener does not use SASL: set security.protocol=PLAINTEXT',
       authBytes: Buffer.alloc(0)
     },
   failed: (failure) => ({ ...failure, authBytes: Buffer.alloc(0) })

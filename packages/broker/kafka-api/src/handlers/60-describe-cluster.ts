@@ -77,8 +77,8 @@ function refuseEndpointType(endpointType: number): DescribeClusterResponseInput 
   return {
     errorCode: known ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
     errorMessage: known
-      ? 'This is an endpoint of a broker: use --bootstrap-server; controllers have no Kafka endpoint'
-      : `Endpoint type ${endpointType} is not known; brokers are ${EndpointType.broker}`,
+      ? 'This is a broker endpoint: use --bootstrap-server; controllers have no Kafka endpoint'
+      : `Unknown endpoint type ${endpointType}; the type for brokers is ${EndpointType.broker}`,
     clusterId: '',
     controllerId: NO_BROKER,
     brokers: []

@@ -71,7 +71,7 @@ function checkRequest({
   if (!isRenewAck || [maxBytes, minBytes, maxRecords, maxWaitMs].every((limit) => limit === 0)) return undefined
   return {
     errorCode,
-    errorMessage: 'A request with IsRenewAck fetches nothing: MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0'
+    errorMessage: 'A request with IsRenewAck cannot fetch records: MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0'
   }
 }
 

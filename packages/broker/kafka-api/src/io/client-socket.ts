@@ -108,7 +108,7 @@ export class ClientSocket {
     const missed = this.socket.writableLength > 0 ? 'read a response' : 'send the rest of a request'
     const what =
       nowMs < this.pipeline.pausedUntilMs
-        ? `had to wait for ${seconds} s because of a quota`
+        ? `was throttled for ${seconds} s by a quota`
         : `did not ${missed} within ${seconds} s`
     this.refuse(`${what}, while other connections waited for memory (gregor.memory.max.bytes)`)
     this.socket.destroy()
@@ -208,7 +208,7 @@ export class ClientSocket {
   }
 
   private refuseFrame({ size, sizeBytes, why }: FrameRefusal): void {
-    if (why === 'memory') return this.refuse(`sent a request of ${size} bytes, for which there is no memory`)
+    if (why === 'memory') return this.refuse(`sent a request of ${size} bytes, for which there is not enough memory`)
     const foreign = this.firstFrame ? foreignProtocol(sizeBytes, this.adminUrl()) : undefined
     if (foreign?.answer !== undefined) this.socket.write(foreign.answer)
     const { frameBytesMin, frameBytesMax } = this.reader
@@ -216,7 +216,7 @@ export class ClientSocket {
       this.authenticator?.frameBytesMax === undefined ? 'socket.request.max.bytes' : 'sasl.server.max.receive.size'
     this.refuse(
       foreign === undefined
-        ? `sent a request of ${size} bytes; ${frameBytesMin} to ${frameBytesMax} are allowed (${key})`
+        ? `sent a request of ${size} bytes; the allowed size is ${frameBytesMin} to ${frameBytesMax} (${key})`
         : `sent ${foreign.what}`
     )
   }

@@ -151,7 +151,7 @@ export class KafkaListener implements ClientListener {
         { listener: this.name, client: remoteAddress },
         refusedBy === 'open files'
           ? `Refused a connection: ${shortageAdvice('EMFILE')}`
-          : `Refused a connection: the limit ${refusedBy} is reached`
+          : `Refused a connection: the limit ${refusedBy} has been reached`
       )
       this.instruments.refused.inc()
       socket.destroy()

@@ -36,18 +36,18 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     const { message, code } = cause as NodeJS.ErrnoException
     // An attempt at several addresses has only a code.
     const reason = message === '' ? code : message
-    throw new Error(timeout.aborted ? `${url.host} did not answer within ${TIMEOUT_MS / 1000} s` : reason, { cause })
+    throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }
 }
 
 /** Follows redirects as Kafka's HTTP client does, and never from HTTPS to anything less. Throws for any other response. */
 function redirectTarget(from: URL, { statusCode, statusMessage, headers: { location } }: IncomingMessage): URL {
   if (location === undefined || !redirectStatuses.has(statusCode)) {
-    throw new Error(`${from.host} answers with ${statusCode} ${statusMessage}`)
+    throw new Error(`${from.host} responded with ${statusCode} ${statusMessage}`)
   }
   const to = new URL(location, from)
   if (to.protocol === from.protocol || to.protocol === 'https:') return to
-  throw new Error(`${from.host} redirects from ${from.protocol} to ${to.protocol}, which is not followed`)
+  throw new Error(`${from.host} redirects from ${from.protocol} to ${to.protocol}, which is not allowed`)
 }
 
 /** Read each time, since certificates are replaced, too. */

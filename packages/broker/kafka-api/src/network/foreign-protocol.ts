@@ -26,7 +26,7 @@ const HTTP2_PREFACE = 'PRI '
 export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined): ForeignProtocol | undefined {
   if (firstBytes[0] === TLS_HANDSHAKE && firstBytes[1] === 3) {
     return {
-      what: 'a TLS hello, but this listener is PLAINTEXT: set security.protocol=PLAINTEXT at the client',
+      what: 'a TLS hello, but this listener is PLAINTEXT: set security.protocol=PLAINTEXT on the client',
       answer: TLS_ALERT
     }
   }
@@ -34,8 +34,8 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
   if (word === HTTP2_PREFACE) {
     return {
       what:
-        'an HTTP/2 preface, as nodes of a cluster send to a gRPC port. If the client is a node, its controller.quorum.voters ' +
-        'or controller.quorum.bootstrap.servers must name the listener of controller.listener.names, not this one',
+        'an HTTP/2 preface, which cluster nodes send to a gRPC port. If the client is a node, its controller.quorum.voters ' +
+        'or controller.quorum.bootstrap.servers must point to the listener in controller.listener.names instead',
       answer: undefined
     }
   }
@@ -55,7 +55,7 @@ export function clearTextRefusal(firstBytes: Buffer): TlsRefusal {
     reason: 'no TLS',
     what: isHttp
       ? 'sent an HTTP request, but this port is for Kafka clients'
-      : 'sent a request in the clear, but this listener speaks TLS: set security.protocol at the client to that of the listener'
+      : "sent a plaintext request, but this listener uses TLS: set the client's security.protocol to match the listener"
   }
 }
 

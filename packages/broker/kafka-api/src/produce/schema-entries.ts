@@ -31,5 +31,5 @@ export async function checkSchemaEntries(
 /** With this code every producer tries again, and knows that nothing was appended. */
 const unchecked = (error: unknown): RecordsFault => ({
   code: ErrorCode.NOT_ENOUGH_REPLICAS,
-  message: `The schema ids of the batch cannot be checked against topic _schemas now: ${asError(error).message}`
+  message: `The batch's schema ids cannot currently be checked against topic _schemas: ${asError(error).message}`
 })

@@ -22,7 +22,7 @@ export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly
   return async ({ apiKey, apiVersion, body }) => {
     const served = apis.get(apiKey)
     if (served === undefined) {
-      throw new ProtocolError(ErrorCode.INVALID_REQUEST, `API key ${apiKey} is not served between brokers`)
+      throw new ProtocolError(ErrorCode.INVALID_REQUEST, `API key ${apiKey} is not supported between brokers`)
     }
     const { api, handler } = served
     if (apiVersion < api.versions.min || apiVersion > api.versions.max) {

@@ -84,6 +84,6 @@ export class ClientRedirects {
 
 function redirection(): CloseConnection {
   return new CloseConnection(
-    'should ask other brokers for the leaders: this broker reaches neither the controller nor all in-sync replicas'
+    'should get its metadata from another broker: this broker can reach neither the controller nor all in-sync replicas'
   )
 }

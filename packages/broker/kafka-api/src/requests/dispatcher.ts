@@ -114,7 +114,7 @@ export class Dispatcher implements RequestServer {
   private unsupportedVersion({ api }: ServedApi, header: DecodedRequestHeader): PreparedRequest {
     const { min, max } = api.versions
     if (api.key !== ApiKey.ApiVersions) {
-      return refusal(`sent ${api.name} version ${header.apiVersion}; versions ${min} to ${max} are served`)
+      return refusal(`sent ${api.name} version ${header.apiVersion}; versions ${min} to ${max} are supported`)
     }
     const message = {
       errorCode: ErrorCode.UNSUPPORTED_VERSION,

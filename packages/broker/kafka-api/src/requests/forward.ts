@@ -45,7 +45,7 @@ export async function forwardRequest<Request, RequestInput, Response, ResponseIn
     return again ? await afterEarlierAttempt(response) : response
   } catch (error) {
     if (error instanceof ProtocolError) throw error
-    const message = `${api.name}: no active controller answered within ${timeoutMs} ms. The request may have taken effect nevertheless`
+    const message = `${api.name}: no active controller responded within ${timeoutMs} ms. The request may still have taken effect`
     throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, message, { cause: error })
   }
 }

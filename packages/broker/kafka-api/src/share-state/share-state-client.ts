@@ -191,10 +191,10 @@ export class ShareStateClient implements ShareStates {
         if (flight.calls.delete(order[index]!)) this.#answered(order[index]!, answer)
       }
     } catch (error) {
-      logger.debug({ coordinator: broker, err: error }, 'A share coordinator did not answer')
+      logger.debug({ coordinator: broker, err: error }, 'A share coordinator did not respond')
     }
     this.#flights.delete(flight)
-    for (const call of flight.calls) this.#strand(call, `The share coordinator, broker ${broker}, does not answer`)
+    for (const call of flight.calls) this.#strand(call, `The share coordinator, broker ${broker}, is not responding`)
   }
 
   #answered(call: Call, answer: StateOutcome): void {

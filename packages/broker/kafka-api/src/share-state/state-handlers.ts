@@ -54,7 +54,7 @@ async function askEach<Fields, Answer>(
 function whileRoom(): (state: SavedState) => SavedState {
   let room = MESSAGE_BATCHES_MAX
   return (state) => {
-    if (room <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The response had no room for the state')
+    if (room <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The state did not fit in the response')
     const taken = { ...state }
     room -= taken.stateBatches.length
     return taken

@@ -42,7 +42,7 @@ export function readShareRequest(
       if (mayUseTopic(name)) return undefined
       return {
         errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-        errorMessage: `${connection.principal} needs the right Read on the topic with the id ${topicId}`
+        errorMessage: `${connection.principal} needs Read permission on the topic with the id ${topicId}`
       }
     }
   }

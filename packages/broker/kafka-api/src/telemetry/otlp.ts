@@ -45,7 +45,7 @@ function readMessage(reader: Reader, end: number, read: ReadField): void {
 function readNested(reader: Reader, read: ReadField): void {
   const length = reader.uint32()
   const end = reader.pos + length
-  if (end > reader.len) throw new RangeError(`a message of ${length} bytes ends beyond its buffer`)
+  if (end > reader.len) throw new RangeError(`a message of ${length} bytes extends past the end of its buffer`)
   readMessage(reader, end, read)
 }
 

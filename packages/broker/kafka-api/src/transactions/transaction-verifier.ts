@@ -129,7 +129,7 @@ class Questions {
       return answered(response)
     } catch (error) {
       const fields = { coordinator: this.#coordinator, transactions: writes.length, err: error }
-      logger.debug(fields, 'A transaction coordinator did not answer')
+      logger.debug(fields, 'A transaction coordinator did not respond')
       return () => () => ErrorCode.COORDINATOR_NOT_AVAILABLE
     }
   }

@@ -87,7 +87,7 @@ describe('a refusal', () => {
   test('is the end of the connection for acks=0', async () => {
     const harness = setUp()
     await expect(produce(harness, ['orders'], { acks: 0 })).rejects.toThrow(
-      'User:ANONYMOUS lacks the right Write on topic orders'
+      'User:ANONYMOUS does not have Write permission on topic orders'
     )
     expect(harness.replicas.appends).toEqual([])
   })
@@ -97,11 +97,11 @@ describe('a refusal', () => {
     await codesOf(harness, ['orders'])
     await codesOf(harness, ['orders'])
     const command = 'kafka-acls --add --allow-principal User:ANONYMOUS --operation Write --topic orders'
-    expect(harness.logger.lines).toEqual([`A client was refused. To allow it: ${command}`])
+    expect(harness.logger.lines).toEqual([`A client was denied access. To allow it: ${command}`])
     harness.time.advance(2000)
     deny(harness, topic.write)
     await codesOf(harness, ['orders'])
-    expect(harness.logger.lines[1]).toContain('An ACL denies it to User:ANONYMOUS for *')
+    expect(harness.logger.lines[1]).toContain('An ACL denies this operation to User:ANONYMOUS for *')
   })
 
   test('is the same whether the topic exists or not, and asks no controller', async () => {

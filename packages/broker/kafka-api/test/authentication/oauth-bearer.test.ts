@@ -86,7 +86,7 @@ describe('a client with a token', () => {
     expect((await tolerant.logIn(early)).errorCode).toBe(ErrorCode.NONE)
     const strict = await start({ 'sasl.oauthbearer.clock.skew.seconds': '0' })
     expect((await strict.logIn(late)).errorMessage).toMatch(/The token expired 1\d s ago/)
-    expect((await strict.logIn(early)).errorMessage).toMatch(/valid only in \d+ s/)
+    expect((await strict.logIn(early)).errorMessage).toMatch(/not valid for another \d+ s/)
   })
 
   test('sasl.oauthbearer.sub.claim.name: has its name in the claim that the broker names', async () => {
@@ -113,7 +113,7 @@ describe('a client with a token', () => {
       return topics
     }
     expect(await connect(await provider.token())).toEqual([])
-    await expect(connect(await provider.token({ aud: 'mail' }))).rejects.toThrow('The token is for "mail"')
+    await expect(connect(await provider.token({ aud: 'mail' }))).rejects.toThrow('audience is "mail"')
   })
 })
 
@@ -124,7 +124,7 @@ describe('a token is refused', () => {
     [
       'without a signature',
       () => new UnsecuredJWT(claims).setIssuedAt().setExpirationTime('1h').encode(),
-      /signed by "none"/
+      /signed with "none"/
     ],
     [
       'signed by means of the public key',
@@ -134,13 +134,13 @@ describe('a token is refused', () => {
           .setExpirationTime('1h')
           .setProtectedHeader({ alg: 'HS256', kid: 'first' })
           .sign(new TextEncoder().encode(await provider.published())),
-      /signed by "HS256"/
+      /signed with "HS256"/
     ],
     ['that never expires', () => provider.token({ exp: undefined }), /has no exp/],
     ['without a date', () => provider.token({ iat: undefined }), /has no iat/],
     ['that has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
-    ['without a user', () => provider.token({ sub: ' ' }), /claim sub of the token is no name/],
-    ['with a key of somebody else', () => stranger.token(), /signature of the token is wrong/],
+    ['without a user', () => provider.token({ sub: ' ' }), /sub claim is not a valid user name/],
+    ['with a key of somebody else', () => stranger.token(), /signature is invalid/],
     ['with an unknown key', () => provider.token({}, { kid: 'new' }), /no key "new" for "ES256" at http:.*\/keys/],
     [
       'that says itself where its keys are',
@@ -150,9 +150,9 @@ describe('a token is refused', () => {
     [
       'that was changed',
       async () => (await provider.token()).replace(/\..*\./, `.${base64url.encode('{}')}.`),
-      /wrong/
+      /signature is invalid/
     ],
-    ['that is none', () => 'opaque', /no signed token/]
+    ['that is none', () => 'opaque', /not a signed JWT/]
   ])('%s', async (_, make, says) => {
     const { harness, logIn } = await start()
     const token = await make()
@@ -161,7 +161,7 @@ describe('a token is refused', () => {
     expect(errorMessage).toMatch(says)
     await client.untilClosed()
     expect(stranger.requests).toBe(0)
-    expect(harness.logger.lines.join()).toMatch(/could not log in .*by OAUTHBEARER/)
+    expect(harness.logger.lines.join()).toMatch(/could not log in .*with OAUTHBEARER/)
     expect(harness.logger.lines.join()).not.toContain(token)
   })
 
@@ -174,7 +174,7 @@ describe('a token is refused', () => {
     const token = await provider.token({ iss: 'https://other.example' })
     const { logIn } = await start()
     expect((await logIn(token)).errorMessage).toContain(
-      'The issuer of the token is "https://other.example", and not "https://provider.example"'
+      `The token's issuer is "https://other.example", but "https://provider.example" is expected`
     )
     const open = { 'sasl.oauthbearer.expected.issuer': '', 'sasl.oauthbearer.allow.unverified.issuer': 'true' }
     expect((await (await start(open)).logIn(token)).errorMessage).toBeNull()
@@ -183,7 +183,7 @@ describe('a token is refused', () => {
   test('sasl.oauthbearer.expected.audience, sasl.oauthbearer.allow.unverified.audience: when it is for another service', async () => {
     const token = await provider.token({ aud: ['mail', 'calendar'] })
     const { logIn } = await start()
-    expect((await logIn(token)).errorMessage).toContain('for ["mail","calendar"], and not for ["other","kafka"]')
+    expect((await logIn(token)).errorMessage).toContain('is ["mail","calendar"], but ["other","kafka"] is expected')
     const open = { 'sasl.oauthbearer.expected.audience': '', 'sasl.oauthbearer.allow.unverified.audience': 'true' }
     expect((await (await start(open)).logIn(token)).errorMessage).toBeNull()
   })
@@ -234,6 +234,6 @@ describe('the keys of the provider', () => {
     const { url } = gone
     await gone.stop()
     const { logIn } = await start({ 'sasl.oauthbearer.jwks.endpoint.url': url })
-    expect((await logIn(await provider.token())).errorMessage).toMatch(/keys of the provider cannot be read: .*ECONN/)
+    expect((await logIn(await provider.token())).errorMessage).toMatch(/provider's keys cannot be read: .*ECONN/)
   })
 })

@@ -80,7 +80,7 @@ test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.end
   expect(waits).toEqual([100, 300, 600, 900])
   // Those that were read before still count, and the log has told it once.
   expect(await has('first')).toBe(true)
-  expect(logger.lines).toEqual([expect.stringContaining('the old ones stay in use: it is down')])
+  expect(logger.lines).toEqual([expect.stringContaining('the previous keys remain in use: it is down')])
 })
 
 test('for unknown keys the provider is asked once a minute, and for few of them', async () => {

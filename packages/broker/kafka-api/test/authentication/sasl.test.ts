@@ -113,7 +113,7 @@ describe('a client is refused', () => {
     ['a wrong password', '\0alice\0guess', wrong('PLAIN')],
     ['an unknown user', '\0mallory\0secret', wrong('PLAIN')],
     ['a user in the name of another, CVE-2017-12610', 'root\0alice\0secret', 'authorization id'],
-    ['too many parts', '\0alice\0secret\0', 'not that of PLAIN']
+    ['too many parts', '\0alice\0secret\0', 'Invalid PLAIN message']
   ])('by PLAIN: %s', async (_, message, says) => {
     const { harness, connect } = await start()
     const client = await connect()
@@ -155,8 +155,8 @@ describe('a client is refused', () => {
   })
 
   test.each([
-    ['a recorded login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce is that of another login'],
-    ['another channel binding', { header: 'y,,' }, 'The channel binding differs']
+    ['a recorded login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
+    ['another channel binding', { header: 'y,,' }, 'The channel binding does not match']
   ])('by SCRAM: %s', async (_, changed, says) => {
     const { harness, connect } = await start()
     await addUser(harness, 'SCRAM-SHA-256')
@@ -200,7 +200,7 @@ describe('a client is refused', () => {
     const client = await connect()
     client.socket.write(client.frame(SaslAuthenticateApi, 2, { authBytes: Buffer.alloc(200) }))
     await client.untilClosed()
-    expect(harness.logger.lines.join()).toContain('8 to 100 are allowed (sasl.server.max.receive.size)')
+    expect(harness.logger.lines.join()).toContain('the allowed size is 8 to 100 (sasl.server.max.receive.size)')
   })
 })
 

@@ -79,7 +79,7 @@ describe('CreateTopics', () => {
     expect(topics[0]).toMatchObject({
       name: 'flights',
       errorCode: ErrorCode.REQUEST_TIMED_OUT,
-      errorMessage: expect.stringContaining('no active controller answered within 5000 ms')
+      errorMessage: expect.stringContaining('no active controller responded within 5000 ms')
     })
   })
 })
@@ -191,12 +191,12 @@ describe('changes of configs', () => {
       if (configOperation === 0) expect(replaced.responses).toEqual(responses)
       return responses
     }
-    const errorMessage = 'cordoned.log.dirs has /x, but the log dirs of the broker are /a, /b'
+    const errorMessage = "cordoned.log.dirs contains /x, but the broker's log dirs are /a, /b"
     const refused = { errorCode: ErrorCode.INVALID_REQUEST, errorMessage, resourceType: 4, resourceName: '1' }
     expect(await ask('/a, /x')).toEqual([refused, ok])
     expect(await ask('/x', 2)).toEqual([refused, ok])
     expect(await ask('/x', 0, '')).toEqual([{ ...refused, resourceName: '' }, ok])
-    expect((await ask('*,/a'))[0]!.errorMessage).toContain('stands for all log dirs, alone')
+    expect((await ask('*,/a'))[0]!.errorMessage).toContain('means all log dirs and must be the only entry')
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
     // Only broker 2 knows its log dirs. What is taken away need not be there.

@@ -269,7 +269,7 @@ describe('brokers among themselves', () => {
     const { serveBrokerRequest } = harness.listen()
     const body = Buffer.alloc(0)
     await expect(serveBrokerRequest({ apiKey: 19, apiVersion: 7, body })).rejects.toThrow(
-      'is not served between brokers'
+      'is not supported between brokers'
     )
     await expect(serveBrokerRequest({ apiKey: 24, apiVersion: 9, body })).rejects.toThrow('version 9 is not supported')
     await expect(serveBrokerRequest({ apiKey: 24, apiVersion: 5, body })).rejects.toThrow()

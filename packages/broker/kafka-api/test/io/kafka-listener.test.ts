@@ -327,7 +327,7 @@ describe('limits', () => {
       await first.call(MetadataApi, 9, anyTopics)
       const second = await connect(port)
       await second.untilClosed()
-      expect(harness.logger.lines).toEqual([expect.stringContaining(`${key} is reached`)])
+      expect(harness.logger.lines).toEqual([expect.stringContaining(`${key} has been reached`)])
       first.close()
       let third = await connect(port)
       while (third.closed || !(await answers(third))) third = await connect(port)

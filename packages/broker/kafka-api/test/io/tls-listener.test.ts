@@ -117,7 +117,7 @@ describe('a listener with TLS', () => {
     const client = await TestClient.connect(port)
     client.socket.write(client.frame(MetadataApi, 9, { topics: null }))
     await client.untilClosed()
-    await told(lines, /sent a request in the clear.*security\.protocol/)
+    await told(lines, /sent a plaintext request.*security\.protocol/)
   })
 
   test('a health check that only connects is no failure', async () => {

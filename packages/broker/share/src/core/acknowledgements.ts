@@ -31,9 +31,9 @@ export function readAcknowledgements(
     for (const acknowledgement of byType(batch)) {
       const { type } = acknowledgement
       if (type < AcknowledgeType.gap || type > AcknowledgeType.renew) {
-        return err(invalid(`The acknowledge type ${type} does not exist`))
+        return err(invalid(`Unknown acknowledge type ${type}`))
       }
-      if (type === AcknowledgeType.renew && !mayRenew) return err(invalid('A request that renews must set IsRenewAck'))
+      if (type === AcknowledgeType.renew && !mayRenew) return err(invalid('A request that renews locks must set IsRenewAck'))
       read.push(acknowledgement)
     }
   }
@@ -44,15 +44,15 @@ function checkBatch(batch: AcknowledgementBatch, lastBefore: number): Refusal | 
   const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
   const offsets = `${firstOffset} to ${lastOffset}`
   if (firstOffset < 0 || lastOffset < firstOffset || !Number.isSafeInteger(lastOffset)) {
-    return invalid(`There are no offsets ${offsets}`)
+    return invalid(`Invalid offset range ${offsets}`)
   }
   if (firstOffset < lastBefore)
-    return invalid('Acknowledgements must be in the order of their offsets, without overlaps')
+    return invalid('Acknowledgements must be in offset order and must not overlap')
   if (firstOffset === lastBefore) {
     return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage: `Offset ${firstOffset} is acknowledged twice` }
   }
   if (types.length === 1 || types.length === sizeOf(batch)) return undefined
-  return invalid(`The offsets ${offsets} need one acknowledge type, or one each, but have ${types.length}`)
+  return invalid(`Offsets ${offsets} need either one acknowledge type or one per offset, but have ${types.length}`)
 }
 
 function* byType({

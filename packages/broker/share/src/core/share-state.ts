@@ -258,7 +258,7 @@ export class ShareState {
   #check(memberId: string, { firstOffset, lastOffset, type }: Acknowledgement): Refusal | undefined {
     if (type === AcknowledgeType.renew && !this.rules.config['share.renew.acknowledge.enable']) {
       const errorMessage =
-        'The group does not let members renew locks. Set its config share.renew.acknowledge.enable=true'
+        'The group does not allow members to renew locks. Set its config share.renew.acknowledge.enable=true'
       return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage }
     }
     // The member cannot know that the log has deleted a record.
@@ -386,5 +386,5 @@ const mayAcknowledge = (memberId: string, { holder }: Lock): boolean =>
 
 export const notHeld = (offset: number): Refusal => ({
   errorCode: ErrorCode.INVALID_RECORD_STATE,
-  errorMessage: `The member does not hold the record at offset ${offset}. A lock ends with its session, with its leader, or after share.record.lock.duration.ms`
+  errorMessage: `The member does not hold the record at offset ${offset}. A lock is released when the session closes, when the leader changes, or after share.record.lock.duration.ms`
 })

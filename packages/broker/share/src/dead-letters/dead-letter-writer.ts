@@ -61,7 +61,7 @@ export class DeadLetterWriter {
       const { settled, obstacle } = await this.#attempt(state, state.deadRanges(LETTERS_MAX))
       if (this.#isClosed) return
       const records = settled.reduce((sum, range) => sum + sizeOf(range), 0)
-      this.problem = obstacle && `dead letters ${obstacle.passes ? 'wait' : 'are dropped'}: ${obstacle.problem}`
+      this.problem = obstacle && `dead letters ${obstacle.passes ? 'are on hold' : 'are dropped'}: ${obstacle.problem}`
       meters.deadLetters(records, this.problem, this.#options.ports.logger)
       for (const range of settled) state.archive(range)
       onArchived()
@@ -78,7 +78,7 @@ export class DeadLetterWriter {
       obstacle
     })
     if (rules.deadLetterTopic === undefined) {
-      return outcome(dead, { problem: 'the group has no dead-letter topic any more', passes: false })
+      return outcome(dead, { problem: 'the group no longer has a dead-letter topic', passes: false })
     }
     const target = await findTarget(ports, rules.deadLetterTopic)
     if (!target.ok) return outcome(dead, target.error)
@@ -91,7 +91,7 @@ export class DeadLetterWriter {
       key.partition % target.value.partitions.length,
       batch
     )
-    return outcome(ranges, refusal && obstacleOf(`${target.value.name} does not take them`, refusal))
+    return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
   /** As many letters as the topic takes in one batch. One that is too large for it goes without its copy. */

@@ -19,7 +19,7 @@ const MESSAGES: Readonly<Record<Cause, string>> = {
   'delivery-limit': 'Offset delivery count exceeded the threshold.',
   expired: 'Offset expired before it was delivered.',
   'unreadable-time': 'Offset has a deliver-at or expires-at header that cannot be read.',
-  'beyond-retention': 'Offset is due later than its topic keeps records.',
+  'beyond-retention': 'Offset is scheduled for delivery after the retention period of its topic.',
   deleted: 'Offset was deleted from its topic before it was due.'
 }
 

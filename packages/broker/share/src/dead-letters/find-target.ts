@@ -25,7 +25,7 @@ export async function findTarget(
 ): Promise<Result<TopicImage, Obstacle>> {
   const prefix = settings()['errors.deadletterqueue.topic.name.prefix']
   if (!name.startsWith(prefix)) {
-    return lasting(`${name} does not begin with "${prefix}". Change errors.deadletterqueue.topic.name of the group`)
+    return lasting(`${name} does not start with "${prefix}". Change the group's errors.deadletterqueue.topic.name`)
   }
   if (metadata.image.topicByName(name) === undefined) {
     if (!settings()['errors.deadletterqueue.auto.create.topics.enable']) {
@@ -40,5 +40,5 @@ export async function findTarget(
   const topic = metadata.image.topicByName(name)
   if (topic === undefined) return err({ problem: `${name} is being created`, passes: true })
   if (deadLetterTopics.configOf(name)['errors.deadletterqueue.group.enable']) return ok(topic)
-  return lasting(`${name} takes no dead letters. Set its config errors.deadletterqueue.group.enable=true`)
+  return lasting(`${name} does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true`)
 }

@@ -16,35 +16,35 @@ export const shareMetrics = defineMetrics({
   loadTime: {
     name: 'kafka_server_sharegroupmetrics_partitionloadtimems',
     type: 'summary',
-    help: 'Milliseconds that a leader needs to load the state of a partition in a share group.'
+    help: 'Milliseconds that a leader takes to load the state of a share partition.'
   },
   readTime: {
     name: 'kafka_server_sharepartitionmetrics_fetchlocktimems',
     type: 'summary',
-    help: 'Milliseconds for which one fetch of a share group reads a partition, while the others leave it out.'
+    help: 'Milliseconds that a share fetch holds the fetch lock on a partition. Other fetches skip the partition during that time.'
   },
   lockTimeouts: {
     name: 'kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total',
     type: 'counter',
-    help: 'Records whose lock ran out before they were acknowledged.',
+    help: 'Records whose lock expired before they were acknowledged.',
     labels
   },
   inFlightRecords: {
     name: 'kafka_server_sharepartitionmetrics_inflightmessagecount',
     type: 'gauge',
-    help: 'Records that the leader has read for a share group and that are not done.',
+    help: 'In-flight records: read by the leader for a share group, but not yet completed.',
     labels
   },
   inFlightBatches: {
     name: 'kafka_server_sharepartitionmetrics_inflightbatchcount',
     type: 'gauge',
-    help: 'The ranges in which the leader keeps those records.',
+    help: 'Offset ranges in which the leader tracks in-flight records.',
     labels
   },
   backoffRecords: {
     name: 'kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount',
     type: 'gauge',
-    help: 'Records that pause before another try.',
+    help: 'Records in backoff before their next delivery attempt.',
     labels
   },
   sessions: {
@@ -60,31 +60,31 @@ export const shareMetrics = defineMetrics({
   records: {
     name: 'gregor_share_records',
     type: 'gauge',
-    help: 'Records of a share group by their state: acquired, available, scheduled, backoff, blocked by their key, or archiving for the dead-letter topic.',
+    help: 'Records of a share group by state: acquired, available, scheduled, backoff, blocked by their key, or archiving to the dead-letter topic.',
     labels: [...labels, 'state']
   },
   stalled: {
     name: 'gregor_share_stalled_partitions',
     type: 'gauge',
-    help: 'Partitions in which a share group gets no new records, because of locks, waiting-records, memory or its coordinator.',
+    help: 'Partitions from which a share group receives no new records, by cause: locks, waiting-records, memory or coordinator.',
     labels: [...labels, 'reason']
   },
   lastTries: {
     name: 'gregor_share_last_deliveries_total',
     type: 'counter',
-    help: 'Records that were delivered for the last time that the limit allows.',
+    help: 'Records that were delivered for the last time allowed by the delivery limit.',
     labels
   },
   givenUp: {
     name: 'gregor_share_given_up_records_total',
     type: 'counter',
-    help: 'Records that a share group has given up: rejected, delivery-limit, expired, unreadable-time in a header, a delay beyond-retention, or deleted from the topic before they were done.',
+    help: 'Records that a share group gave up on, by cause: rejected, delivery-limit, expired, unreadable-time (in a header), beyond-retention (a delay longer than retention), or deleted (from the topic before completion).',
     labels: [...labels, 'cause']
   },
   deadLetters: {
     name: 'gregor_share_dead_letters_total',
     type: 'counter',
-    help: 'Dead letters that were written, or dropped because their topic cannot take them.',
+    help: 'Dead letters that were written, or dropped because the dead-letter topic cannot accept them.',
     labels: [...labels, 'outcome']
   }
 })

@@ -62,7 +62,7 @@ export function configsToRestore(
   const pinned = Object.entries(manifest.inherited).filter(([key, value]) => inherited[key] !== value)
   const configs = { ...Object.fromEntries(pinned), ...manifest.configs }
   const changes = pinned.map(
-    ([key, value]) => `${key}=${value} is set for the topic, since that was the brokers' default.`
+    ([key, value]) => `${key}=${value} is set on the topic, because that was the broker default.`
   )
   const before = { ...manifest.inherited, ...manifest.configs }
   const retentionMs = Number(before['retention.ms'])
@@ -71,7 +71,7 @@ export function configsToRestore(
   configs['retention.ms'] = String(days * DAY_MS)
   if (configs['remote.log.copy.disable'] === 'true') configs['local.retention.ms'] = '-2'
   const raised =
-    `retention.ms is raised to ${days} days, since its oldest records would be deleted at once. ` +
-    `To go back: gregor topics alter ${manifest.name} -c retention.ms=${retentionMs}`
+    `retention.ms is raised to ${days} days, because the topic's oldest records would otherwise be deleted immediately. ` +
+    `To revert: gregor topics alter ${manifest.name} -c retention.ms=${retentionMs}`
   return { configs, changes: [...changes, raised] }
 }

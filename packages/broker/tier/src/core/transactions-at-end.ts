@@ -32,12 +32,12 @@ export function transactionRemarks(
   const cut = surveys.flatMap(({ endOffset, transactions: { cutFrom } }, partition) =>
     cutFrom.map(
       (offset) =>
-        `In partition ${partition}, the committed transaction that begins at offset ${offset} may be incomplete: ` +
-        `its records from offset ${endOffset} on were not uploaded. Consumers with read_committed get the part before.`
+        `In partition ${partition}, the committed transaction that starts at offset ${offset} may be incomplete: ` +
+        `its records from offset ${endOffset} onward were not uploaded. Consumers with read_committed receive only the earlier records.`
     )
   )
   return [
     ...cut,
-    'The topic was written with transactions. Each partition ends at its own last upload, so a recent transaction that also wrote to other partitions or topics may be there only in part.'
+    'The topic was written with transactions. Each partition ends at its own last upload, so a recent transaction that also wrote to other partitions or topics may be only partly restored.'
   ]
 }

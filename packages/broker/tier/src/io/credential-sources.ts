@@ -39,12 +39,12 @@ export async function fetchCredentials(sources: CredentialSources): Promise<Cred
 function credentialsOf(fields: Fields): Credentials {
   const expiration = fields('Expiration')
   const expiresMs = typeof expiration === 'string' ? Date.parse(expiration) : Infinity
-  if (Number.isNaN(expiresMs)) throw new Error('the time at which they expire cannot be read')
+  if (Number.isNaN(expiresMs)) throw new Error('the expiration time cannot be parsed')
   const word = (name: Parameters<Fields>[0]): string => {
     const value = fields(name)
     // The error of a header with other characters would repeat it.
     if (typeof value === 'string' && /^[!-~]+$/.test(value)) return value
-    throw new Error(`${name} is missing, or has spaces or unusual characters`)
+    throw new Error(`${name} is missing, or contains spaces or invalid characters`)
   }
   const token = fields('Token') ? { sessionToken: word('Token') } : {}
   return { accessKeyId: word('AccessKeyId'), secretAccessKey: word('SecretAccessKey'), ...token, expiresMs }
@@ -63,7 +63,7 @@ function ofKeys({ settings, environment }: CredentialSources): Fields {
   if (fields['AccessKeyId'] !== undefined) return (name) => fields[name]
   throw new Error(
     'set gregor.tier.access.key.id and gregor.tier.secret.access.key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment. ' +
-      'For a role of AWS, set gregor.tier.credentials to web-identity, container or instance'
+      'To use an AWS role, set gregor.tier.credentials to web-identity, container or instance'
   )
 }
 
@@ -120,13 +120,13 @@ async function ask({ send }: CredentialSources, request: Omit<HttpRequest, 'sign
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text
-  const message = `${request.url.origin} answers ${saidIn(status, text)}. Check the role, and that this host may take it`
+  const message = `${request.url.origin} responded with ${saidIn(status, text)}. Check the role, and that this host is allowed to assume it`
   throw status >= 500 || status === 429 ? new PassingError(message) : new Error(message)
 }
 
 function required({ environment }: CredentialSources, name: string): string {
   const value = environment[name]
-  if (value === undefined) throw new Error(`the environment lacks ${name}`)
+  if (value === undefined) throw new Error(`the environment variable ${name} is not set`)
   return value
 }
 
@@ -138,6 +138,6 @@ function jsonFields(text: string): Fields {
     return (name) => fields?.[name]
   } catch {
     // The error of the parser quotes the text.
-    throw new Error('the answer is no JSON')
+    throw new Error('the response is not valid JSON')
   }
 }

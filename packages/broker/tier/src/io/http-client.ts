@@ -85,7 +85,7 @@ class Exchange {
       this.#resolve = resolve
       this.#reject = reject
     })
-    const late = `${request.url.origin} did not answer within ${timeoutMs} ms. Look at its health and at the network, or raise gregor.tier.timeout.ms`
+    const late = `${request.url.origin} did not respond within ${timeoutMs} ms. Check its health and the network, or raise gregor.tier.timeout.ms`
     this.#deadline = setTimeout(() => {
       if (this.#waitsForChunk) this.#deadline.refresh()
       else this.#reject(new PassingError(late))
@@ -134,7 +134,7 @@ class Exchange {
       this.#waitsForChunk = true
     }
     this.#waitsForChunk = false
-    if (sentBytes !== (body?.sizeBytes ?? 0)) throw new Error(`a body does not have its ${body!.sizeBytes} bytes`)
+    if (sentBytes !== (body?.sizeBytes ?? 0)) throw new Error(`a request body does not have the declared ${body!.sizeBytes} bytes`)
     this.#deadline.refresh()
     this.#outgoing.end()
   }

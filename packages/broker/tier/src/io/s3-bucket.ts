@@ -82,7 +82,7 @@ class S3Client implements S3Bucket {
     const got = headers['content-range'] ?? 'the whole object'
     throw new BucketError(
       'unavailable',
-      `the bucket gave ${got} for bytes ${span} of ${key}. Check the object, and proxies before the store`
+      `the bucket returned ${got} for bytes ${span} of ${key}. Check the object, and any proxies in front of the object store`
     )
   }
 
@@ -94,16 +94,16 @@ class S3Client implements S3Bucket {
       const query = { 'continuation-token': token, 'list-type': '2', prefix, 'start-after': after }
       const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: ANSWER_BYTES_MAX })
       const page = parseList(body.toString())
-      if (page === undefined) throw strangeAnswer(this.#address, action, 'no list of objects')
+      if (page === undefined) throw strangeAnswer(this.#address, action, 'not an object listing')
       const { objects, isTruncated } = page
       if (objects.some(({ key }) => !key.startsWith(prefix) || key === after)) {
-        throw strangeAnswer(this.#address, action, 'other keys than those asked for')
+        throw strangeAnswer(this.#address, action, 'keys that were not requested')
       }
       if (objects.length > 0 || !isTruncated) return { objects, isTruncated }
       token = page.continuationToken
       if (token === undefined) break
     }
-    throw strangeAnswer(this.#address, action, 'a list without an end')
+    throw strangeAnswer(this.#address, action, 'a listing that never ends')
   }
 
   async delete(key: string): Promise<void> {

@@ -9,7 +9,7 @@ export class DamagedRecordsError extends DamagedObjectError {
   constructor({ key, endOffset }: TierObject, offset: number) {
     super(
       `the object ${key} has a damaged record batch at offset ${offset}. ` +
-        `Put back an intact version of the object, or let consumers continue at offset ${endOffset}`
+        `Restore an intact version of the object, or move consumers to offset ${endOffset}`
     )
     this.offset = offset
   }

@@ -231,7 +231,7 @@ export class ColdReader implements ColdRecords {
     const timeoutMs = services.settings['remote.list.offsets.request.timeout.ms']
     return new Promise((resolve, reject) => {
       const late = (): void =>
-        reject(new BucketError('unavailable', `the bucket did not answer within ${timeoutMs} ms`))
+        reject(new BucketError('unavailable', `the bucket did not respond within ${timeoutMs} ms`))
       const timer = services.ports.scheduler.after(timeoutMs, late)
       void search()
         .then(resolve, reject)
@@ -257,5 +257,5 @@ export function missingRecords(log: PartitionLog, { chain }: Catalog, offset: nu
     chain.find(({ fromOffset }) => fromOffset > offset)?.fromOffset ?? Infinity,
     log.localStartOffset
   )
-  return `the bucket lacks offsets ${offset} to ${next - 1}. Check its name, its prefix and its lifecycle rules. If the records are lost, \`gregor topics trim\` lets the log start at ${next}`
+  return `the bucket is missing offsets ${offset} to ${next - 1}. Check its name, its prefix and its lifecycle rules. If the records are lost, use \`gregor topics trim\` to make the log start at ${next}`
 }

@@ -44,7 +44,7 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   const region = refusal.region ?? textOf(body, 'Region') ?? address.region
 
   if (code === 'NoSuchKey') return error('missing', `${bucket} has no object ${key}`)
-  if (status === 412) return error('exists', `${bucket} has an object ${key} already`)
+  if (status === 412) return error('exists', `${bucket} already has an object ${key}`)
   if (code === 'NoSuchBucket') {
     return error('no-bucket', `${bucket} does not exist at ${address.url}. Create it, or correct gregor.tier.bucket`)
   }
@@ -52,7 +52,7 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
     return error('full', `${bucket} is full ${said}. Raise its quota, or shorten the retention of tiered topics`)
   }
   if ((status >= 500 && status !== 501) || status === 429 || status === 408 || passing.test(code)) {
-    return new PassingError(`${bucket} is overloaded or out of order ${said}. Look at the health of the store`)
+    return new PassingError(`${bucket} is overloaded or unavailable ${said}. Check the health of the object store`)
   }
   if (region !== address.region && status <= 400) {
     const remedy = `Set gregor.tier.region=${region}, and gregor.tier.endpoint to the URL of that region`
@@ -61,36 +61,36 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   if (code === 'RequestTimeTooSkewed') {
     return error(
       'forbidden',
-      `the clocks of this host and of ${bucket} differ too much ${said}. Set the clock, as with NTP`
+      `the clocks of this host and of ${bucket} differ too much ${said}. Synchronize the clock, for example with NTP`
     )
   }
   if (badCredentials.test(code)) {
-    const remedy = 'Check gregor.tier.access.key.id and its secret, or the role that gregor.tier.credentials names'
-    return new CredentialsError(`${bucket} does not take the credentials ${said}. ${remedy}`)
+    const remedy = 'Check gregor.tier.access.key.id and its secret, or the role selected by gregor.tier.credentials'
+    return new CredentialsError(`${bucket} rejects the credentials ${said}. ${remedy}`)
   }
   if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status)) {
-    return new ConditionRefusedError(`${bucket} refuses a conditional write ${said}`)
+    return new ConditionRefusedError(`${bucket} rejects a conditional write ${said}`)
   }
   if (/kms/i.test(saidIn(status, body))) {
     const remedy =
-      'Allow kms:GenerateDataKey and kms:Decrypt on its key for the credentials of the brokers, and check that the key is enabled'
+      "Grant the brokers' credentials kms:GenerateDataKey and kms:Decrypt on the bucket's key, and check that the key is enabled"
     return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${said}. ${remedy}`)
   }
   if (status === 401 || status === 403) {
     const remedy =
-      'Allow s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket for the credentials of the brokers'
+      "Grant the brokers' credentials s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket"
     return error('forbidden', `${bucket} denies ${action} ${said}. ${remedy}`)
   }
   if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')
     return strangeAnswer(address, action, saidIn(status, body))
-  return error('unavailable', `${bucket} refuses ${action} for ${key} ${said}`)
+  return error('unavailable', `${bucket} rejects ${action} for ${key} ${said}`)
 }
 
 /** For what no store of S3 says at the right address. */
 export function strangeAnswer({ url }: S3Address, action: S3Action, what: string): BucketError {
   return new BucketError(
     'no-bucket',
-    `${url} does not answer ${action} as a bucket does (${what}). Check gregor.tier.endpoint, gregor.tier.region and gregor.tier.path.style`
+    `${url} did not return a valid S3 response to ${action} (${what}). Check gregor.tier.endpoint, gregor.tier.region and gregor.tier.path.style`
   )
 }
 
@@ -101,9 +101,9 @@ export function saidIn(status: number, body: string): string {
 }
 
 const certificateRemedies: Readonly<Record<string, string>> = {
-  ERR_TLS_CERT_ALTNAME_INVALID: 'It is for other hosts: check gregor.tier.endpoint and gregor.tier.path.style',
-  CERT_HAS_EXPIRED: 'Renew it, or set the clock of this host',
-  CERT_NOT_YET_VALID: 'Set the clock of this host'
+  ERR_TLS_CERT_ALTNAME_INVALID: 'It was issued for other hosts: check gregor.tier.endpoint and gregor.tier.path.style',
+  CERT_HAS_EXPIRED: 'Renew it, or correct the clock of this host',
+  CERT_NOT_YET_VALID: 'Correct the clock of this host'
 }
 
 /** Names the cause of a connection that failed, and its remedy. */
@@ -111,16 +111,16 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
   const { code = cause.message } = cause
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
     const remedy =
-      certificateRemedies[code] ?? 'Name the file of its authority in the environment variable NODE_EXTRA_CA_CERTS'
+      certificateRemedies[code] ?? 'Set the environment variable NODE_EXTRA_CA_CERTS to the file with its CA certificate'
     return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {
     return new BucketError(
       'no-bucket',
-      `${origin} speaks another protocol (${code}). Check http or https, and the port`,
+      `${origin} uses a different protocol (${code}). Check the URL scheme, http or https, and the port`,
       { cause }
     )
   }
-  const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'broke the connection' : 'cannot be reached'
-  return new PassingError(`${origin} ${what} (${code}). Check that it runs at this address, and the network`, { cause })
+  const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'closed the connection' : 'cannot be reached'
+  return new PassingError(`${origin} ${what} (${code}). Check the network, and that the service is running at this address`, { cause })
 }

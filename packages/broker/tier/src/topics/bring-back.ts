@@ -43,7 +43,7 @@ export async function bringBack(
   const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
-    const advice = 'Put the missing objects back. Or give up the records before the gaps, for ever, with --accept-loss.'
+    const advice = 'Restore the missing objects, or use --accept-loss to permanently discard the records before the gaps.'
     return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
   }
   const { fitted, changes } = fit(ports, manifest, surveys)
@@ -85,7 +85,7 @@ function fit(
     )
   })
   const replicationFactor = Math.min(manifest.replicationFactor, image.brokers.size)
-  const fewer = `Its replication factor is ${replicationFactor} and not ${manifest.replicationFactor}, since the cluster has no more brokers.`
+  const fewer = `Its replication factor is ${replicationFactor} instead of ${manifest.replicationFactor}, because the cluster does not have enough brokers.`
   return {
     fitted: { ...manifest, configs, replicationFactor },
     changes: replicationFactor < manifest.replicationFactor ? [...changes, fewer] : changes
@@ -100,5 +100,5 @@ function describe({ startOffset, endOffset, chain, gaps }: PartitionSurvey, part
 function gapText({ gaps, startOffset }: PartitionSurvey, partition: number): string | undefined {
   if (gaps.length === 0) return undefined
   const ranges = gaps.map((gap) => `${gap.startOffset} to ${gap.endOffset - 1}`).join(', ')
-  return `The bucket lacks the offsets ${ranges} of partition ${partition}, which can only begin at ${startOffset}.`
+  return `The bucket is missing offsets ${ranges} of partition ${partition}, so the partition can only start at ${startOffset}.`
 }

@@ -64,7 +64,7 @@ export class Emptier {
     this.#emptySinceMs.set(topicId, sinceMs)
     if (state === 'emptying') {
       await controller.client.changeTier({ kind: 'swept', topicId })
-      logger.info({ topicId }, 'the objects of a topic are deleted from the bucket')
+      logger.info({ topicId }, "deleted a topic's objects from the bucket")
     } else if (clock.monotonicMs() - sinceMs > LATE_UPLOAD_MS) {
       await controller.client.changeTier({ kind: 'forget', topicId })
     }

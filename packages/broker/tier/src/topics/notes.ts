@@ -59,7 +59,7 @@ export async function readJson<Value>(
   if (bytes === undefined) return undefined
   const value = parsed(bytes.toString())
   if (isSound(value)) return value as Value
-  throw new DamagedObjectError(`the object ${key} is damaged: put back its earlier content, or delete it`)
+  throw new DamagedObjectError(`the object ${key} is damaged: restore its previous content, or delete it`)
 }
 
 function parsed(text: string): object {

@@ -41,7 +41,7 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
   if (formerCluster !== null && !request.dryRun) {
     if (sign !== undefined && !request.force && (await isAlive(ports, bucket, sign))) {
       throw new RestoreRefusedError(
-        `The cluster ${formerCluster} still runs, and uses ${place}. Stop it first. With --force it loses the bucket, and all records that are only there.`
+        `The cluster ${formerCluster} is still running and uses ${place}. Stop it first. With --force, that cluster loses the bucket and all records that exist only in the bucket.`
       )
     }
     await ports.prefix.takeOver()
@@ -59,7 +59,7 @@ function checkPlace({ config: { values } }: TopicPorts, from: string): string {
   const place = `s3://${values['gregor.tier.bucket']}/${own}`.slice(0, -1)
   if (name === values['gregor.tier.bucket'] && (folder === '' || folder === own)) return place
   throw new RestoreRefusedError(
-    `This cluster uses ${place}, and the records stay where they are. To restore from ${from}, start all its nodes with that gregor.tier.bucket and gregor.tier.prefix.`
+    `This cluster uses ${place}, and a restore does not move records. To restore from ${from}, start all nodes with that gregor.tier.bucket and gregor.tier.prefix.`
   )
 }
 
@@ -83,7 +83,7 @@ async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; rea
 function find(noted: readonly Noted[], name: string): Noted {
   const found = noted.find(({ topicId, note }) => note.name === name || topicId === name)
   if (found !== undefined) return found
-  throw new RestoreRefusedError(`The bucket has no topic ${name}. With --dry-run and no names you see what it has.`)
+  throw new RestoreRefusedError(`The bucket has no topic ${name}. Run with --dry-run and no topic names to list its topics.`)
 }
 
 async function isAlive({ clock, scheduler }: TopicPorts, bucket: Bucket, sign: SignOfLife): Promise<boolean> {

@@ -62,8 +62,8 @@ export class TopicKeeper {
     if (!this.#isActive) return void (this.#workers = undefined)
     this.#workers ??= { scribe: new Scribe(this.#ports), emptier: new Emptier(this.#ports) }
     const { scribe, emptier } = this.#workers
-    void this.#run('show that the cluster lives', () => scribe.sign(this.#everyMs))
-    void this.#run('note the configs of topics', () => scribe.writeNotes())
+    void this.#run('write the cluster heartbeat', () => scribe.sign(this.#everyMs))
+    void this.#run('write topic manifests', () => scribe.writeNotes())
     void this.#run('delete the objects of deleted topics', () => this.#empty(emptier))
   }
 

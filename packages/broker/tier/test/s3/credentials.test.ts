@@ -56,7 +56,7 @@ describe('sources', () => {
     expect(String(sts.seen[1]!.body)).toMatch(
       /^Action=AssumeRoleWithWebIdentity&.*RoleArn=a%3Ab&.*Token=from-the-file$/
     )
-    await expect(signedWith('web-identity', environment)).rejects.toThrow('answers 403 AccessDenied. Check the role')
+    await expect(signedWith('web-identity', environment)).rejects.toThrow('responded with 403 AccessDenied. Check the role')
   })
 
   test('gregor.tier.credentials: container asks the agent of its environment', async () => {
@@ -83,9 +83,9 @@ describe('sources', () => {
   })
 
   test.each([
-    ['hidden, and no JSON', 'the answer is no JSON'],
-    [JSON.stringify({ ...role, Token: 'hidden\nline' }), 'Token is missing, or has spaces or unusual characters'],
-    [JSON.stringify({ ...role, Expiration: 'soon' }), 'the time at which they expire cannot be read']
+    ['hidden, and no JSON', 'the response is not valid JSON'],
+    [JSON.stringify({ ...role, Token: 'hidden\nline' }), 'Token is missing, or contains spaces or invalid characters'],
+    [JSON.stringify({ ...role, Expiration: 'soon' }), 'the expiration time cannot be parsed']
   ])('a strange answer is not repeated in the error: %j', async (text, cause) => {
     const agent = await mockServer(answer(200, text))
     await expect(signedWith('container', { AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url })).rejects.toMatchObject({

@@ -59,7 +59,7 @@ describe('put', () => {
 
   test('it names the permissions of KMS when the store cannot use its key', async () => {
     const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
-    await expect(bucket.put('k', digits)).rejects.toThrow('Allow kms:GenerateDataKey and kms:Decrypt')
+    await expect(bucket.put('k', digits)).rejects.toThrow('credentials kms:GenerateDataKey and kms:Decrypt')
   })
 
   test('it sends length, checksum and condition, and signs the last two', async () => {
@@ -115,8 +115,8 @@ describe('put', () => {
 
   test.each([
     ['fails', inOneChunk(Buffer.alloc(9), 3, () => Promise.reject(new Error('EIO'))), 'EIO'],
-    ['is too short', { ...digits, sizeBytes: 10 }, 'does not have its 10 bytes'],
-    ['is too long', { ...digits, sizeBytes: 8 }, 'does not have its 8 bytes']
+    ['is too short', { ...digits, sizeBytes: 10 }, 'does not have the declared 10 bytes'],
+    ['is too long', { ...digits, sizeBytes: 8 }, 'does not have the declared 8 bytes']
   ])('a body that %s is not stored', async (_, body, message) => {
     const store = await mockServer(ok)
     await expect(bucketAt(store).put('k', body)).rejects.toThrow(message)
@@ -238,12 +238,12 @@ describe('failures', () => {
       'Set gregor.tier.region=eu-west-1',
       refusal(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-1</Region>')
     ],
-    ['forbidden', 'Set the clock', refusal(403, 'RequestTimeTooSkewed')],
+    ['forbidden', 'Synchronize the clock', refusal(403, 'RequestTimeTooSkewed')],
     ['forbidden', 'denies s3:GetObject (403 AccessDenied: No)', refusal(403, 'AccessDenied', '<Message>No.</Message>')],
     ['forbidden', '(400 InvalidToken). Check', refusal(400, 'InvalidToken', '<Token-0>a token</Token-0>')],
     ['full', 'Raise its quota', refusal(403, 'QuotaExceeded')],
     ['full', 'Raise its quota', refusal(507, 'XMinioStorageFull')],
-    ['unavailable', 'refuses s3:GetObject for k (501 NotImplemented)', refusal(501, 'NotImplemented')]
+    ['unavailable', 'rejects s3:GetObject for k (501 NotImplemented)', refusal(501, 'NotImplemented')]
   ])('%s is not tried again: "%s"', async (fault, message, failure) => {
     const store = await mockServer(failure)
     await expect(bucketAt(store).get('k')).rejects.toMatchObject({ fault, message: expect.stringContaining(message) })
@@ -260,13 +260,13 @@ describe('failures', () => {
       }
     ]
   ])('gregor.tier.timeout.ms: %s ends a request', async (_, slow) => {
-    await expect(bucketAt(await mockServer(slow), hasty).get('k')).rejects.toThrow('did not answer within 100 ms')
+    await expect(bucketAt(await mockServer(slow), hasty).get('k')).rejects.toThrow('did not respond within 100 ms')
   })
 
   test('gregor.tier.timeout.ms: a store that takes no more of a body ends a request', async () => {
     const store = await mockServer()
     store.server.removeAllListeners('request').on('request', () => {})
-    await expect(bucketAt(store, hasty).put('k', bodyOf(Buffer.alloc(32 << 20)))).rejects.toThrow('did not answer')
+    await expect(bucketAt(store, hasty).put('k', bodyOf(Buffer.alloc(32 << 20)))).rejects.toThrow('did not respond')
   })
 
   test('gregor.tier.timeout.ms: a store that takes a large chunk slowly makes progress', async () => {
@@ -297,7 +297,7 @@ describe('failures', () => {
 
   test('a closed port and the wrong protocol are named', async () => {
     const store = await mockServer(ok)
-    await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow('Check http or https')
+    await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow('Check the URL scheme, http or https')
     await once(store.server.close(), 'close')
     await expect(bucketAt(store).get('k')).rejects.toThrow(`${store.url} cannot be reached (ECONNREFUSED)`)
   })

@@ -4,7 +4,7 @@ import { type ConfigKey, configKeys, intKey, listKey } from '../config-key.ts'
 export const clientMetricsKeys = configKeys({
   metrics: listKey({
     defaultValue: [],
-    doc: 'The metrics to send, each by the beginning of its name. * = all, none = nothing.'
+    doc: 'Name prefixes of the metrics to send. * = all metrics, empty = no metrics.'
   }),
   'interval.ms': intKey({
     defaultValue: 300_000,
@@ -14,7 +14,7 @@ export const clientMetricsKeys = configKeys({
   }),
   match: listKey({
     defaultValue: [],
-    doc: 'Which clients send them, as name=expression. All expressions must match. Names are client_instance_id, client_id, client_software_name, client_software_version, client_source_address and client_source_port. None = all clients.'
+    doc: 'Selects the clients that send the metrics, as name=expression entries. All expressions must match. Valid names are client_instance_id, client_id, client_software_name, client_software_version, client_source_address and client_source_port. Empty = all clients.'
   })
 })
 

@@ -8,7 +8,7 @@ export const consumerGroupKeys = configKeys({
     defaultValue: 45_000,
     min: 1,
     brokerDefault: 'group.consumer.session.timeout.ms',
-    doc: 'How long a member may be silent before it is removed. The limits are group.consumer.min.session.timeout.ms and group.consumer.max.session.timeout.ms.'
+    doc: 'How long a member may go without a heartbeat before it is removed. The limits are group.consumer.min.session.timeout.ms and group.consumer.max.session.timeout.ms.'
   }),
   'consumer.heartbeat.interval.ms': intKey({
     defaultValue: 5000,
@@ -21,7 +21,7 @@ export const consumerGroupKeys = configKeys({
     min: 0,
     brokerDefault: 'group.consumer.assignment.interval.ms',
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a new assignment is made as soon as it is needed.'
+    doc: 'Accepted for compatibility, without effect: a new assignment is computed as soon as it is needed.'
   })
 })
 

@@ -21,19 +21,19 @@ export const shareGroupKeys = configKeys({
     form: {
       pattern:
         /^(?:earliest|latest|by_duration:[Pp](?=.*\d)(?:\d+[Dd])?(?:[Tt](?=\d)(?:\d+[Hh])?(?:\d+[Mm])?(?:\d+(?:[.,]\d{1,9})?[Ss])?)?)$/,
-      words: 'earliest, latest, or by_duration: and a time such as PT1H or P2D'
+      words: 'earliest, latest, or by_duration: followed by a duration such as PT1H or P2D'
     },
-    doc: 'Where a share group begins in a partition that it has never read.'
+    doc: 'Where a share group starts in a partition that it has never read.'
   }),
   'share.isolation.level': stringKey({
     defaultValue: 'read_uncommitted',
     allowed: ['read_committed', 'read_uncommitted'],
-    doc: 'With read_committed, a share group gets the records of a transaction only when it has committed.'
+    doc: 'With read_committed, a share group receives the records of a transaction only after the transaction has committed.'
   }),
   'share.session.timeout.ms': limited(
     'session.timeout.ms',
     45_000,
-    'How long a member may be silent before it is removed.'
+    'How long a member may go without a heartbeat before it is removed.'
   ),
   'share.heartbeat.interval.ms': limited('heartbeat.interval.ms', 5000, 'How often members send heartbeats.'),
   'share.assignment': stringKey({
@@ -48,22 +48,22 @@ export const shareGroupKeys = configKeys({
     max: 15_000,
     brokerDefault: 'group.share.assignment.interval.ms',
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a new assignment is made as soon as it is needed.'
+    doc: 'Accepted for compatibility, without effect: a new assignment is computed as soon as it is needed.'
   }),
   'share.record.lock.duration.ms': limited(
     'record.lock.duration.ms',
     30_000,
-    'How long a member has a record to itself.'
+    'How long a member holds the lock on a record.'
   ),
   'share.delivery.count.limit': limited(
     'delivery.count.limit',
     5,
-    'How often a record is delivered before the group gives up.'
+    'The maximum number of times that a record is delivered.'
   ),
   'share.partition.max.record.locks': limited(
     'partition.max.record.locks',
     2000,
-    'How many records of a partition the members can hold at the same time.'
+    'The maximum number of records per partition that the members can have locked at the same time.'
   ),
   'share.renew.acknowledge.enable': booleanKey({
     defaultValue: true,
@@ -73,44 +73,44 @@ export const shareGroupKeys = configKeys({
     defaultValue: 'none',
     allowed: ['none', 'key'],
     own: true,
-    doc: 'With key, a record is delivered only when all earlier records of its key and partition are done.'
+    doc: 'With key, a record is delivered only after all earlier records with the same key in its partition have been completed.'
   }),
   'share.release.backoff.mode': stringKey({
     defaultValue: 'none',
     allowed: ['none', 'fixed', 'linear', 'exponential'],
     own: true,
-    doc: 'How the pause before another try grows with the number of deliveries. It follows a release or an expired lock, and varies by 20 %.'
+    doc: 'How the backoff before a redelivery grows with the delivery count. The backoff follows a release or an expired lock, and has 20% jitter.'
   }),
   'share.release.backoff.ms': intKey({
     defaultValue: 1000,
     min: 1,
     own: true,
-    doc: 'The pause after the first delivery.'
+    doc: 'The backoff after the first delivery.'
   }),
   'share.release.backoff.max.ms': intKey({
     defaultValue: 60_000,
     min: 1,
     own: true,
-    doc: 'The longest pause before another try.'
+    doc: 'The maximum backoff before a redelivery.'
   }),
   'share.time.headers.enable': booleanKey({
     defaultValue: true,
     own: true,
-    doc: 'Whether the group obeys the headers deliver-at and expires-at. Without them, and without share.ordering, the broker decompresses nothing.'
+    doc: 'Whether the group honors the deliver-at and expires-at headers. If this is off and share.ordering is not used, the broker does not decompress batches.'
   }),
   'share.topic.priority': listKey({
     defaultValue: [],
     own: true,
-    doc: 'Topics whose records are delivered first, the most urgent one first. One answer in ten begins at the other end, so that no topic starves.'
+    doc: 'Topics whose records are delivered first, in descending priority. One response in ten uses the reverse order, so that no topic starves.'
   }),
   'errors.deadletterqueue.topic.name': stringKey({
     defaultValue: '',
-    form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not begin with __' },
-    doc: 'The topic for records that are rejected, expire or reach the delivery limit (KIP-1191). It needs errors.deadletterqueue.group.enable. Empty = they are dropped.'
+    form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not start with __' },
+    doc: 'The topic for records that are rejected, expire or reach the delivery limit (KIP-1191). It must have errors.deadletterqueue.group.enable set. If empty, such records are dropped.'
   }),
   'errors.deadletterqueue.copy.record.enable': booleanKey({
     defaultValue: false,
-    doc: 'Whether a dead letter has the key, value and headers of its record. Otherwise it only says where the record is.'
+    doc: 'Whether a dead letter includes the key, value and headers of the original record. If false, it contains only the location of that record.'
   })
 })
 

@@ -31,7 +31,7 @@ const schemaValidation = (field: string): ReturnType<typeof booleanKey> =>
   booleanKey({
     defaultValue: false,
     own: true,
-    doc: `Whether each ${field} must carry the id of a schema that is registered for the topic. Null passes. The payload is not checked.`
+    doc: `Whether each ${field} must carry the id of a schema that is registered for the topic. Null is accepted. The payload is not validated.`
   })
 
 const strategyClass = (name: string): string => `io.confluent.kafka.serializers.subject.${name}Strategy`
@@ -41,7 +41,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     defaultValue: strategyClass('TopicName'),
     allowed: ['TopicName', 'RecordName', 'TopicRecordName'].map(strategyClass),
     own: true,
-    doc: `The subject that confluent.${field}.schema.validation looks in: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
+    doc: `The subject that confluent.${field}.schema.validation checks: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
   })
 
 /** Every config of a topic that Gregor acts on, with Kafka's names, defaults and bounds. */
@@ -50,7 +50,7 @@ export const topicKeys = configKeys({
     defaultValue: ['delete'],
     allowed: ['compact', 'delete'],
     brokerDefault: 'log.cleanup.policy',
-    doc: 'What happens to old records. delete: segments are deleted by retention.ms and retention.bytes. compact: only the newest record of each key is kept.'
+    doc: 'What happens to old records. delete: segments are deleted according to retention.ms and retention.bytes. compact: only the newest record of each key is kept.'
   }),
   'compression.type': stringKey({
     defaultValue: 'producer',
@@ -64,7 +64,7 @@ export const topicKeys = configKeys({
     max: 9,
     also: -1,
     brokerDefault: 'compression.gzip.level',
-    doc: 'The level for compression.type=gzip, from 1 (fast) to 9 (small). -1 = the default of gzip.'
+    doc: "The level for compression.type=gzip, from 1 (fast) to 9 (small). -1 = gzip's default."
   }),
   'compression.lz4.level': intKey({
     defaultValue: 9,
@@ -88,7 +88,7 @@ export const topicKeys = configKeys({
     defaultValue: 86_400_000,
     min: 0,
     brokerDefault: 'log.cleaner.delete.retention.ms',
-    doc: 'How long a compacted topic keeps tombstones after their keys are gone. A consumer that starts from the beginning must reach the end within this time to see every deletion.'
+    doc: 'How long a compacted topic keeps a tombstone after the earlier records of its key have been removed. A consumer that starts from the beginning must reach the end within this time to see every deletion.'
   }),
   'file.delete.delay.ms': longKey({
     defaultValue: 60_000,
@@ -100,7 +100,7 @@ export const topicKeys = configKeys({
     defaultValue: true,
     brokerDefault: 'flush.before.ack',
     own: true,
-    doc: 'Whether a replica must flush a record to disk before it counts as replicated there. false = as in Apache Kafka: faster, but records are lost when all replicas lose power at once.'
+    doc: 'Whether a replica must flush a record to disk before the record counts as replicated. With false, Gregor behaves like Apache Kafka: it is faster, but records are lost if all replicas lose power at the same time.'
   }),
   'flush.messages': longKey({
     defaultValue: LONG_MAX,
@@ -117,43 +117,43 @@ export const topicKeys = configKeys({
     doc: 'Accepted for compatibility, without effect: flush.before.ack decides when records are flushed.'
   }),
   'follower.replication.throttled.replicas': throttledReplicas(
-    'Replicas that copy no faster than follower.replication.throttled.rate of their broker while they are not in sync'
+    "Follower replicas that are throttled to their broker's follower.replication.throttled.rate while they are out of sync"
   ),
   'remote.storage.enable': booleanKey({
     defaultValue: false,
-    doc: "Whether closed segments are copied to the cluster's bucket, so that brokers need to keep only the newest (KIP-405). Not for compacted topics."
+    doc: "Whether closed segments are copied to the cluster's bucket, so that brokers only need to keep the newest segments (KIP-405). Not supported for compacted topics."
   }),
   'local.retention.ms': longKey({
     defaultValue: -2,
     min: -2,
     brokerDefault: 'log.local.retention.ms',
-    doc: 'How long brokers keep a segment that the bucket has. -2 = as retention.ms; -1 = no limit.'
+    doc: 'How long brokers keep a local segment that has been uploaded to the bucket. -2 = same as retention.ms; -1 = no limit.'
   }),
   'local.retention.bytes': longKey({
     defaultValue: -2,
     min: -2,
     brokerDefault: 'log.local.retention.bytes',
-    doc: 'The size of a replica beyond which it deletes segments that the bucket has. -2 = as retention.bytes; -1 = no limit.'
+    doc: 'The size above which a replica deletes local segments that have been uploaded to the bucket. -2 = same as retention.bytes; -1 = no limit.'
   }),
   'remote.log.copy.disable': booleanKey({
     defaultValue: false,
-    doc: 'Whether nothing more is copied to the bucket. What it has stays readable until retention ends.'
+    doc: 'Whether uploads to the bucket are disabled. Segments already in the bucket stay readable until retention deletes them.'
   }),
   'remote.log.delete.on.disable': booleanKey({
     defaultValue: false,
-    doc: 'Must be true when remote.storage.enable is turned off, which deletes the records that only the bucket has.'
+    doc: 'Must be true to turn off remote.storage.enable, because that deletes the records that exist only in the bucket.'
   }),
   'remote.copy.lag.ms': longKey({
     defaultValue: 0,
     min: -1,
     brokerDefault: 'log.remote.copy.lag.ms',
-    doc: 'How old the newest record of a segment is when it is copied to the bucket. 0 = at once; -1 = as local.retention.ms.'
+    doc: "How old a segment's newest record must be before the segment is copied to the bucket. 0 = immediately; -1 = same as local.retention.ms."
   }),
   'remote.copy.lag.bytes': longKey({
     defaultValue: -1,
     min: -1,
     brokerDefault: 'log.remote.copy.lag.bytes',
-    doc: 'A segment is also copied to the bucket when so many newer bytes are local. 0 = at once; -1 = as local.retention.bytes.'
+    doc: 'A segment is also copied to the bucket once this many newer bytes are stored locally. 0 = immediately; -1 = same as local.retention.bytes.'
   }),
   'errors.deadletterqueue.group.enable': booleanKey({
     defaultValue: false,
@@ -162,22 +162,22 @@ export const topicKeys = configKeys({
   'gregor.protected': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether only super.users can write to the topic, add partitions, and delete it or its records, whatever the ACLs allow. The schema registry sets it for _schemas.'
+    doc: 'Whether only super.users can write to the topic, add partitions, and delete the topic or its records, regardless of ACLs. The schema registry sets it on _schemas.'
   }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
     min: 0,
     brokerDefault: 'log.index.interval.bytes',
-    doc: 'About how many bytes of a log lie between two entries of its index.'
+    doc: 'The approximate number of log bytes between two index entries.'
   }),
   'leader.replication.throttled.replicas': throttledReplicas(
-    'Replicas from which followers copy no faster than leader.replication.throttled.rate of their broker while those are not in sync'
+    "Leader replicas that are throttled to their broker's leader.replication.throttled.rate when sending to out-of-sync followers"
   ),
   'max.compaction.lag.ms': longKey({
     defaultValue: LONG_MAX,
     min: 1,
     brokerDefault: 'log.cleaner.max.compaction.lag.ms',
-    doc: 'The longest time that a record of a compacted topic may stay uncompacted, whatever min.cleanable.dirty.ratio says. A segment ends after this time, too; without new records, at the next retention check.'
+    doc: 'The maximum time that a record in a compacted topic may stay uncompacted, regardless of min.cleanable.dirty.ratio. The active segment is also rolled after this time; if no new records arrive, it is rolled at the next retention check.'
   }),
   'max.message.bytes': intKey({
     defaultValue: 1_048_588,
@@ -201,20 +201,20 @@ export const topicKeys = configKeys({
     defaultValue: 'CreateTime',
     allowed: ['CreateTime', 'LogAppendTime'],
     brokerDefault: 'log.message.timestamp.type',
-    doc: 'Which timestamp records get: that of the producer (CreateTime), or the time of the append (LogAppendTime).'
+    doc: "Whether records keep the producer's timestamp (CreateTime) or get the time of the append (LogAppendTime)."
   }),
   'min.cleanable.dirty.ratio': doubleKey({
     defaultValue: 0.5,
     min: 0,
     max: 1,
     brokerDefault: 'log.cleaner.min.cleanable.ratio',
-    doc: 'A log is compacted when a larger part of it than this is new since the last compaction.'
+    doc: 'A log is compacted when the fraction of it written since the last compaction exceeds this ratio.'
   }),
   'min.compaction.lag.ms': longKey({
     defaultValue: 0,
     min: 0,
     brokerDefault: 'log.cleaner.min.compaction.lag.ms',
-    doc: 'How long a record stays uncompacted at least. A segment waits for its newest record.'
+    doc: 'The minimum time that a record stays uncompacted. A segment is not compacted until its newest record is this old.'
   }),
   'min.insync.replicas': intKey({
     defaultValue: 1,
@@ -237,37 +237,37 @@ export const topicKeys = configKeys({
     defaultValue: 604_800_000,
     min: -1,
     brokerDefault: 'log.retention.ms',
-    doc: 'How long records are kept. Segments are deleted when their newest record is older. -1 = no limit.'
+    doc: 'How long records are kept. A segment is deleted when its newest record is older than this. -1 = no limit.'
   }),
   'segment.bytes': intKey({
     defaultValue: 1_073_741_824,
     min: 14,
     brokerDefault: 'log.segment.bytes',
-    doc: 'The size at which a log begins its next segment.'
+    doc: 'The size at which a log rolls to a new segment.'
   }),
   'segment.index.bytes': intKey({
     defaultValue: 10_485_760,
     min: 4,
     brokerDefault: 'log.index.size.max.bytes',
-    doc: 'The maximum size of the index of a segment. The segment ends when it is full.'
+    doc: "The maximum size of a segment's index. The segment is rolled when its index is full."
   }),
   'segment.jitter.ms': longKey({
     defaultValue: 0,
     min: 0,
     brokerDefault: 'log.roll.jitter.ms',
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a segment ends with the first append after segment.ms.'
+    doc: 'Accepted for compatibility, without effect: a segment is rolled on the first append after segment.ms.'
   }),
   'segment.ms': longKey({
     defaultValue: 604_800_000,
     min: 1,
     brokerDefault: 'log.roll.ms',
-    doc: 'The age at which a log begins its next segment, even if the current one is not full.'
+    doc: 'The age at which a log rolls to a new segment, even if the current one is not full.'
   }),
   'unclean.leader.election.enable': booleanKey({
     defaultValue: false,
     brokerDefault: 'unclean.leader.election.enable',
-    doc: 'Whether a replica that may lack acknowledged records can lead when no other is left. true = availability matters more than records.'
+    doc: 'Whether a replica that may be missing acknowledged records can become leader when no other replica is available. true favors availability over durability.'
   })
 })
 

@@ -59,7 +59,7 @@ function readModule(tokens: Token[]): Result<JaasModule, string> {
   for (let token = tokens.shift(); token?.text !== ';' || token.type !== 'sign'; token = tokens.shift()) {
     if (token === undefined) return err('must end with a semicolon')
     if (token.type !== 'text') {
-      return err(`has ${after(options)} something that is no option: put names with signs into quotes`)
+      return err(`has an invalid option ${after(options)}: put names with special characters in quotes`)
     }
     const [equals, value] = tokens.splice(0, 2)
     if (equals?.text !== '=' || value?.type !== 'text') {
@@ -67,14 +67,14 @@ function readModule(tokens: Token[]): Result<JaasModule, string> {
     }
     const [following] = tokens
     if (following !== undefined && following.type !== 'text' && following.text !== ';') {
-      return err(`has an unclear value for the option ${token.text}: ${quotes}`)
+      return err(`has an ambiguous value for the option ${token.text}: ${quotes}`)
     }
     options.set(token.text, value.text)
   }
   return ok({ loginModule: loginModule.text, options })
 }
 
-const quotes = 'put the value into double quotes'
+const quotes = 'put the value in double quotes'
 
 function after(options: ReadonlyMap<string, string>): string {
   const last = [...options.keys()].at(-1)

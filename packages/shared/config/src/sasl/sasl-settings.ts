@@ -73,10 +73,10 @@ export function readSaslSettings(
   const enabledKey = 'sasl.enabled.mechanisms'
   const mechanisms: MechanismSettings[] = []
   const refuse = (key: string, message: string): void => void problems.push({ key, message })
-  if (values[enabledKey].length === 0) refuse(enabledKey, `is empty, but clients log in at ${listener}: ${advice}`)
+  if (values[enabledKey].length === 0) refuse(enabledKey, `is empty, but listener ${listener} uses SASL: ${advice}`)
   for (const name of values[enabledKey].map((text) => text.toUpperCase())) {
     if (!isMechanism(name)) {
-      refuse(enabledKey, `names ${name}, which Gregor does not have: ${advice}`)
+      refuse(enabledKey, `contains ${name}, which Gregor does not support: ${advice}`)
       continue
     }
     const mechanism = readMechanism({ config, listener, name, jaasFile, refuse, warnings })
@@ -120,7 +120,7 @@ function readMechanism(options: {
     if (name === 'PLAIN' && option.startsWith('user_')) accounts.set(option.slice('user_'.length), value)
   }
   if (name === 'PLAIN' && module !== undefined && accounts.size === 0) {
-    warnings.push(`${key} has no user_NAME="password": nobody can log in by PLAIN at ${listener}`)
+    warnings.push(`${key} has no user_NAME="password": no client can log in with PLAIN on ${listener}`)
   }
   const [user, password] = [module?.options.get('username'), module?.options.get('password')]
   const own = user === undefined || password === undefined ? undefined : { user, password }
@@ -160,7 +160,7 @@ function readModule(options: {
   const parsed = parseJaas(text)
   if (!parsed.ok) refuse(parsed.error)
   else if (parsed.value.loginModule !== expected)
-    refuse(`has another login module than ${expected}: Gregor cannot load Java classes`)
+    refuse(`has a login module other than ${expected}: Gregor cannot load Java classes`)
   else return parsed.value
   return undefined
 }

@@ -49,7 +49,7 @@ export function readTokenSettings(options: {
   ] as const) {
     if (expected !== undefined) continue
     const optOut = `sasl.oauthbearer.allow.unverified.${what}` as const
-    if (values[optOut]) warnings.push(`${optOut}=true: clients log in at ${listener} with tokens of any ${what}`)
+    if (values[optOut]) warnings.push(`${optOut}=true: listener ${listener} accepts tokens with any ${what}`)
     else refuseValue(`sasl.oauthbearer.expected.${what}`, `is required for OAUTHBEARER: the ${claim} of its tokens`)
   }
   const validator = 'sasl.oauthbearer.jwt.validator.class'
@@ -73,11 +73,11 @@ export function readTokenSettings(options: {
 
 function readKeysUrl(text: string, refuse: (message: string) => void): URL | undefined {
   if (text === '') {
-    refuse('is required for OAUTHBEARER: where the provider publishes its keys, as in https://example.com/jwks.json')
+    refuse("is required for OAUTHBEARER: the URL of the identity provider's keys, as in https://example.com/jwks.json")
     return undefined
   }
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url !== undefined && /^(?:https?|file):$/.test(url.protocol) && url.username === '') return url
-  refuse('must be a URL with https, http or file, without a user name')
+  refuse('must be an https, http or file URL without a user name')
   return undefined
 }

@@ -79,7 +79,7 @@ function readHeader(data: Buffer, start: number, magic: number): FrameHeader {
   if (magic !== FRAME_MAGIC) throw corrupt('lz4', `no frame at byte ${start}`)
   const flags = data[start + 4] ?? 0
   const sizeCode = ((data[start + 5] ?? 0) >> 4) & 7
-  if (flags >> 6 !== 1 || sizeCode < 4) throw corrupt('lz4', `frame at byte ${start} has an unknown form`)
+  if (flags >> 6 !== 1 || sizeCode < 4) throw corrupt('lz4', `frame at byte ${start} has an unknown format`)
   if (!(flags & 0x20)) throw corrupt('lz4', 'frames with dependent blocks are not allowed in record batches')
   if (flags & 0x01) throw corrupt('lz4', 'frames with a dictionary are not allowed in record batches')
   const contentSizeBytes = flags & 0x08 ? 8 : 0
@@ -116,6 +116,6 @@ function decompressBlock(block: Buffer, header: FrameHeader, output: Output): Bu
 }
 
 function uint32(data: Buffer, at: number): number {
-  if (at + 4 > data.length) throw corrupt('lz4', `frame is cut off at byte ${data.length}`)
+  if (at + 4 > data.length) throw corrupt('lz4', `frame is truncated at byte ${data.length}`)
   return data.readUInt32LE(at)
 }

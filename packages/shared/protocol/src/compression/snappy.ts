@@ -31,7 +31,7 @@ function decompressFramed(data: Buffer, bytesMax: number): Buffer {
   let at = JAVA_HEADER.length
   while (at < data.length) {
     const length = at + 4 <= data.length ? data.readInt32BE(at) : -1
-    if (length < 0 || length > data.length - at - 4) throw corrupt('snappy', `block at byte ${at} is cut off`)
+    if (length < 0 || length > data.length - at - 4) throw corrupt('snappy', `block at byte ${at} is truncated`)
     const block = decompressBlock(data.subarray(at + 4, at + 4 + length), bytesLeft, bytesMax)
     blocks.push(block)
     bytesLeft -= block.length

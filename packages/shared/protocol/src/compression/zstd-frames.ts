@@ -45,7 +45,7 @@ function outline(data: Buffer, start: number): ZstdFrame {
   const windowBytes = singleSegment ? contentBytes! : windowSize(uint(data, windowAt, 1))
   const blocks = outlineBlocks(data, contentSizeAt + contentSizeBytes, Math.min(windowBytes, BLOCK_BYTES_MAX))
   const end = blocks.end + (descriptor & 0x04 ? 4 : 0)
-  if (end > data.length) throw corrupt('zstd', 'frame is cut off')
+  if (end > data.length) throw corrupt('zstd', 'frame is truncated')
   return { start, end, contentBytes, contentBytesMax: blocks.contentBytesMax }
 }
 
@@ -70,12 +70,12 @@ function outlineBlocks(data: Buffer, start: number, blockBytesMax: number): { en
     // A raw or repeated block states the size of its content, a compressed one only that of its own bytes.
     contentBytesMax += type === 2 ? blockBytesMax : size
     at += 3 + (type === 1 ? 1 : size)
-    if (at > data.length) throw corrupt('zstd', 'block is cut off')
+    if (at > data.length) throw corrupt('zstd', 'block is truncated')
     if (header & 1) return { end: at, contentBytesMax }
   }
 }
 
 function uint(data: Buffer, at: number, bytes: number): number {
-  if (at + bytes > data.length) throw corrupt('zstd', `frame is cut off at byte ${data.length}`)
+  if (at + bytes > data.length) throw corrupt('zstd', `frame is truncated at byte ${data.length}`)
   return bytes === 8 ? data.readUInt32LE(at) + data.readUInt32LE(at + 4) * 2 ** 32 : data.readUIntLE(at, bytes)
 }

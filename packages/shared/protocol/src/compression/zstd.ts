@@ -76,7 +76,7 @@ function decompressFrame(frame: Buffer, { capacity, cut, bytesMax }: Bounds): Bu
 }
 
 function loadedWasm(): ZstdOfWasm {
-  if (!wasm) throw new Error('zstd is used before prepareZstd() was awaited')
+  if (!wasm) throw new Error('zstd was used before prepareZstd() completed')
   return wasm
 }
 

@@ -61,7 +61,7 @@ function decodeValue(plan: MessagePlan, struct: PlannedStruct, field: PlannedFie
     const isPresent = field.options.tag === undefined ? 'structPresent' : 'taggedStructPresent'
     return whenNullable(`(reader.${isPresent}() ? ${plain} : null)`, plain)
   }
-  if (field.type.kind === 'array') throw new Error('arrays are statements')
+  if (field.type.kind === 'array') throw new Error('arrays are decoded by statements, not expressions')
   const { scalar } = field.type
   const compactible = field.options.flexible !== 'none'
   return whenNullable(

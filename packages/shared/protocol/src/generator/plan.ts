@@ -105,7 +105,7 @@ function nameStructs(roots: readonly Struct[]): Map<Struct, string> {
   for (const [struct, owner] of owners) {
     names.set(struct, byName.get(struct.name)!.size > 1 ? `${owner}${struct.name}` : struct.name)
   }
-  invariant(new Set(names.values()).size === names.size, 'interfaces have names of their own', { names: [...names] })
+  invariant(new Set(names.values()).size === names.size, 'interface names are unique', { names: [...names] })
   return names
 }
 
@@ -121,7 +121,7 @@ function planStruct(struct: Struct, name: string, reach: VersionRange): PlannedS
 function planField(field: Field, path: string, presence: VersionRange, reach: VersionRange): PlannedField {
   const { name, type, options } = field
   const nullable = options.nullable === undefined ? undefined : intersect(parseVersions(options.nullable), presence)
-  invariant(!options.nullable === !nullable, 'a field that may be null is so in a version that has it', { field: path })
+  invariant(!options.nullable === !nullable, 'a nullable field is nullable in a version that includes it', { field: path })
   const variable = TAKEN.has(name) || RESERVED.has(name) ? `${name}Field` : name
   return { name, variable, path, type, options, presence, nullable, optional: isOptional(field, presence, reach) }
 }

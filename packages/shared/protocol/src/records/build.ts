@@ -83,7 +83,7 @@ function encodeRecords(records: readonly NewRecord[], baseTimestamp: number): Bu
     at = putVarint(buffer, at, lengths[index]!)
     at = putRecord(buffer, at, record, deltaOf(record, index, baseTimestamp))
   }
-  invariant(at === bytes, 'records take the bytes that were counted', { at, bytes })
+  invariant(at === bytes, 'the encoded records match their computed size', { at, bytes })
   return buffer
 }
 

@@ -34,7 +34,7 @@ export function prepareBatch(batch: Buffer, rules: BatchRules, unpackedBytesMax:
   const header = readBatchHeader(batch)
   const codec = compressionOf(header.attributes)
   if (!isCompressionCodec(codec)) {
-    return err({ code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message: `Compression ${codec} is not known.` })
+    return err({ code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message: `Unknown compression type ${codec}.` })
   }
   const records = unpack(batch.subarray(BATCH_HEADER_BYTES, header.sizeBytes), codec, unpackedBytesMax)
   if (!records.ok) return records
@@ -54,7 +54,7 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     if (error.code === ErrorCode.MESSAGE_TOO_LARGE) {
-      const message = `The broker has no room to look into a record batch of more than ${bytesMax} bytes when decompressed (a part of gregor.memory.max.bytes); send smaller batches.`
+      const message = `The broker does not have enough memory to validate a record batch of more than ${bytesMax} bytes when decompressed (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
     // A retriable code would bring the same bytes again: their CRC says that they are as the client made them.

@@ -47,7 +47,7 @@ function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity
 export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: number): Reader {
   if (!hasValidCrc(buffer, header.position)) throw corrupt(header, 'it does not match its checksum')
   const codec = compressionOf(attributesOf(buffer, header.position))
-  if (!isCompressionCodec(codec)) throw corrupt(header, `compression ${codec} is not known`)
+  if (!isCompressionCodec(codec)) throw corrupt(header, `unknown compression type ${codec}`)
   const compressed = buffer.subarray(header.position + BATCH_HEADER_BYTES, header.position + header.sizeBytes)
   const reader = new Reader(decompress(codec, compressed, bytesMax))
   if (header.count < 0 || header.count * RECORD_BYTES_MIN > reader.remaining) {
@@ -74,7 +74,7 @@ function parseRecord(reader: Reader, header: BatchHeader, headersMax: number): K
   const key = readBytes(reader)
   const value = readBytes(reader)
   const headers = readHeaders(reader, headersMax)
-  if (reader.position !== end) throw corrupt(header, `record at offset ${offset} is not of its length`)
+  if (reader.position !== end) throw corrupt(header, `record at offset ${offset} does not match its declared length`)
   return { offset, timestamp, key, value, headers }
 }
 
@@ -88,7 +88,7 @@ function readHeaders(reader: Reader, countMax: number): readonly RecordHeader[] 
   const headers: RecordHeader[] = []
   for (let left = count; left > 0; left--) {
     const key = readBytes(reader)
-    if (key === null) throw new RangeError('the key of a header is null')
+    if (key === null) throw new RangeError('a header key is null')
     headers.push({ key: key.toString('utf8'), value: readBytes(reader) })
   }
   return headers

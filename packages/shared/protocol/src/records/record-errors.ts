@@ -35,7 +35,7 @@ export class RecordErrors {
 
   check(batchIndex: number, hasKey: boolean, timestamp: number): void {
     const { needsKeys, timestamps } = this.#rules
-    if (needsKeys && !hasKey) return this.#add(batchIndex, 'The record has no key, which a compacted topic needs')
+    if (needsKeys && !hasKey) return this.#add(batchIndex, 'The record has no key, but a compacted topic requires one')
     if (timestamps === undefined || timestamp === NO_TIMESTAMP) return
     const message = timestampError(timestamp, timestamps)
     if (message === undefined) return
@@ -52,10 +52,10 @@ export class RecordErrors {
   fault(): RecordsFault | undefined {
     const [first] = this.#named
     if (first === undefined) return undefined
-    const others = this.#count > 1 ? ` (and ${this.#count - 1} more records of the batch are refused)` : ''
+    const others = this.#count > 1 ? ` (and ${this.#count - 1} more records in the batch are invalid)` : ''
     return {
       code: this.#untimely === undefined ? ErrorCode.INVALID_RECORD : ErrorCode.INVALID_TIMESTAMP,
-      message: `Nothing of the batch was appended. ${this.#untimely ?? first.message}${others}.`,
+      message: `No records of the batch were appended. ${this.#untimely ?? first.message}${others}.`,
       recordErrors: this.#named
     }
   }

@@ -63,17 +63,17 @@ function checkShape(records: Buffer, batchBytesMax: number): RecordsFault | unde
     return invalid(`The records have magic ${magicOf(records)}; only magic 2 is accepted.`)
   }
   if (length < BATCH_HEADER_BYTES) {
-    return invalid(`The record batch is cut off at ${length} bytes.`)
+    return invalid(`The record batch is truncated at ${length} bytes.`)
   }
   const bytes = batchBytesOf(records)
   if (bytes < BATCH_HEADER_BYTES) {
-    const message = `The record batch says it has ${bytes - BATCH_OVERHEAD_BYTES} bytes after its length, less than its header.`
+    const message = `The record batch declares a length of ${bytes - BATCH_OVERHEAD_BYTES} bytes, which is less than its header.`
     return { code: ErrorCode.CORRUPT_MESSAGE, message }
   }
-  if (bytes > length) return invalid(`The record batch is cut off at ${length} of ${bytes} bytes.`)
+  if (bytes > length) return invalid(`The record batch is truncated at ${length} of ${bytes} bytes.`)
   if (bytes < length) return invalid('Only one record batch is allowed for each partition.')
   if (bytes > batchBytesMax) {
-    const message = `The record batch has ${bytes} bytes; max.message.bytes of the topic is ${batchBytesMax}.`
+    const message = `The record batch has ${bytes} bytes; the topic's max.message.bytes is ${batchBytesMax}.`
     return { code: ErrorCode.MESSAGE_TOO_LARGE, message }
   }
   return undefined
@@ -81,14 +81,14 @@ function checkShape(records: Buffer, batchBytesMax: number): RecordsFault | unde
 
 function checkCount(header: BatchHeader): RecordsFault | undefined {
   const { count, baseOffset, lastOffset, sizeBytes, attributes } = header
-  if (baseOffset !== 0) return invalid(`The base offset is ${baseOffset}; producers send 0, and the broker sets it.`)
-  if (count <= 0) return invalid(`The record batch says it has ${count} records.`)
+  if (baseOffset !== 0) return invalid(`The base offset is ${baseOffset}; producers must send 0, because the broker assigns offsets.`)
+  if (count <= 0) return invalid(`The record batch declares ${count} records.`)
   if (lastOffset - baseOffset !== count - 1) {
-    return invalid(`The record batch says it has ${count} records but spans ${lastOffset - baseOffset + 1} offsets.`)
+    return invalid(`The record batch declares ${count} records but spans ${lastOffset - baseOffset + 1} offsets.`)
   }
   const compressed = compressionOf(attributes) !== CompressionCodec.NONE
   if (!compressed && count * RECORD_BYTES_MIN > sizeBytes - BATCH_HEADER_BYTES) {
-    return invalid(`The record batch says it has ${count} records, more than its bytes can hold.`)
+    return invalid(`The record batch declares ${count} records, more than can fit in its size.`)
   }
   return undefined
 }
@@ -101,7 +101,7 @@ function checkAttributes({ attributes }: BatchHeader, { apiVersion }: ProduceLim
   }
   const codec = compressionOf(attributes)
   if (!isCompressionCodec(codec)) {
-    return { code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message: `Compression ${codec} is not known.` }
+    return { code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message: `Unknown compression type ${codec}.` }
   }
   if (codec === CompressionCodec.ZSTD && apiVersion !== undefined && apiVersion < ZSTD_VERSION_MIN) {
     const message = `Produce version ${apiVersion} does not support zstd; version ${ZSTD_VERSION_MIN} does.`

@@ -198,7 +198,7 @@ export class Reader {
   /** The next tag; tags ascend, so none comes twice (KIP-482). */
   tag(previous: number): number {
     const tag = this.uvarint()
-    if (tag <= previous) throw malformed(`tagged field ${tag} follows ${previous}; tags must ascend`)
+    if (tag <= previous) throw malformed(`tagged field ${tag} follows ${previous}; tags must be in ascending order`)
     return tag
   }
 
@@ -211,7 +211,7 @@ export class Reader {
 
   /** Checks that a tagged field that this version knows took the size it claimed. */
   finishTaggedField(end: number): void {
-    if (this.position !== end) throw malformed(`tagged field ends at byte ${this.position}, its size says ${end}`)
+    if (this.position !== end) throw malformed(`tagged field ends at byte ${this.position}, but its size implies ${end}`)
   }
 
   /** Passes over a tagged field that this version does not know. */

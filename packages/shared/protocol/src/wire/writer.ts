@@ -121,7 +121,7 @@ export class Writer {
   uuid(value: string): void {
     const at = this.take(16)
     if (value.length !== 22 || this.buffer.write(value, at, 16, 'base64url') !== 16) {
-      throw unencodable(`not a uuid of 16 bytes in base64: ${JSON.stringify(value)}`)
+      throw unencodable(`not a 16-byte uuid in base64: ${JSON.stringify(value)}`)
     }
   }
 
@@ -139,7 +139,7 @@ export class Writer {
 
   string(value: string): void {
     const length = Buffer.byteLength(value)
-    if (length > 0x7fff) throw unencodable(`string of ${length} bytes; 32767 fit`)
+    if (length > 0x7fff) throw unencodable(`string of ${length} bytes; the maximum is 32767`)
     this.put16(length)
     this.utf8(value, length)
   }
@@ -265,7 +265,7 @@ export class Writer {
   /** Overwrites four bytes already written, such as the size of a frame. */
   patchInt32(position: number, value: number): void {
     const first = this.references[0]
-    invariant(position + 4 <= (first?.position ?? this.position), 'patch lies before all references', { position })
+    invariant(position + 4 <= (first?.position ?? this.position), 'a patch must precede all referenced buffers', { position })
     this.buffer.writeInt32BE(value, position)
   }
 

@@ -23,7 +23,7 @@ describe('snappy', () => {
   test('a frame whose block is longer than the rest is refused', () => {
     const framed = snappyCompress(text)
     framed.writeInt32BE(0x7fffffff, 16)
-    expect(() => snappyDecompress(framed, 1e6)).toThrow(/cut off/)
+    expect(() => snappyDecompress(framed, 1e6)).toThrow(/truncated/)
   })
 })
 

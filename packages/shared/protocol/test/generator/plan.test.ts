@@ -31,7 +31,7 @@ describe('plan of a message', () => {
   test('an array whose elements may take no bytes is an error of the schema', () => {
     const empty = struct('Empty', [int32('later', '1+')])
     const schema = data({ name: 'Thing', versions: '0-1', flexible: 'none', fields: [array('items', '0+', empty)] })
-    expect(() => emitFile(schema)).toThrow(/elements take bytes/)
+    expect(() => emitFile(schema)).toThrow(/elements take at least one byte/)
   })
 
   test('an encoder asks for what the newest version has, not for what has a default', () => {

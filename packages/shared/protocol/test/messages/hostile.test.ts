@@ -94,7 +94,7 @@ describe('claims beyond the bytes that are there', () => {
     ['twice the same tag', [2, 5, 0, 5, 0]],
     ['tags that descend', [2, 5, 0, 4, 0]]
   ])('%s is refused (KIP-482)', (_what, bytes) => {
-    expect(() => decodeRequestHeader(flexibleHeader(...bytes))).toThrow(/tags must ascend/)
+    expect(() => decodeRequestHeader(flexibleHeader(...bytes))).toThrow(/tags must be in ascending order/)
   })
 
   test('a client id longer than the frame is refused', () => {

@@ -235,7 +235,7 @@ describe('restore', () => {
     await stage.pass(2000)
     await old.pass(2000)
     for (const [key, content] of old.cluster.bucket.objects) stage.cluster.bucket.objects.set(key, content)
-    expect(await settled(stage, refused)).toMatch('still runs')
+    expect(await settled(stage, refused)).toMatch('is still running')
     expect((await restore(stage, { force: true })).topics).toMatchObject([{ outcome: 'restored' }])
   })
 

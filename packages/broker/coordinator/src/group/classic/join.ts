@@ -158,7 +158,7 @@ function rejoin(
   }
   updateMember(group, member, input.request)
   awaitJoin(context, group, member, input.requestId)
-  const what = leads && unchanged ? 'leader rejoined' : 'member changed what it joined with'
+  const what = leads && unchanged ? 'leader rejoined' : 'member changed its protocols or metadata'
   prepareRebalanceOrCompleteJoin(context, group, describeReason(`${what}: ${member.memberId}`, input.request.reason))
 }
 

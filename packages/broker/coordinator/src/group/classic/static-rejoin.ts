@@ -55,7 +55,7 @@ export function rejoinStaticMember(
           whenComplete: (next, errorCode) => onReplacementStored(next, replacement, errorCode)
         })
       } else
-        prepareRebalance(context, group, `protocol changes to ${protocol}: static member ${member.memberId} rejoined`)
+        prepareRebalance(context, group, `protocol changed to ${protocol}: static member ${member.memberId} rejoined`)
       break
     }
     case GroupStateName.completingRebalance:

@@ -20,8 +20,8 @@ export function describeConsumerGroup(context: GroupContext, { groupId, requestI
   if (group === undefined) {
     const message =
       groupTypeOf(context.state, groupId) === 'share'
-        ? `Group ${groupId} is not a consumer group. It is a share group: describe it by ShareGroupDescribe`
-        : `Group ${groupId} is not a consumer group, or there is none of this name`
+        ? `Group ${groupId} is not a consumer group. It is a share group: use ShareGroupDescribe`
+        : `Group ${groupId} is not a consumer group, or does not exist`
     context.respond(requestId, consumerDescribeFailure(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message))
     return
   }

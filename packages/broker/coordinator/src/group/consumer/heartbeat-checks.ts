@@ -20,21 +20,21 @@ export function checkHeartbeat(
 ): Refusal | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, serverAssignor } = request
   if (groupId === '') return invalidHeartbeat('the group id is empty')
-  if (instanceId === '') return invalidHeartbeat('the instance id is empty: leave it out, or give it a value')
-  if (rackId === '') return invalidHeartbeat('the rack id is empty: leave it out, or give it a value')
+  if (instanceId === '') return invalidHeartbeat('the instance id is empty: omit it or set a value')
+  if (rackId === '') return invalidHeartbeat('the rack id is empty: omit it or set a value')
   if (memberId === '' && (memberEpoch !== MemberEpoch.joining || version >= MEMBER_ID_BY_CLIENT_VERSION)) {
     return invalidHeartbeat('the member id is empty')
   }
-  if (memberEpoch < MemberEpoch.leavingTemporarily) return invalidHeartbeat(`${memberEpoch} is no member epoch`)
+  if (memberEpoch < MemberEpoch.leavingTemporarily) return invalidHeartbeat(`${memberEpoch} is not a valid member epoch`)
   if (memberEpoch === MemberEpoch.leavingTemporarily && instanceId === null) {
-    return invalidHeartbeat('only a member with an instance id can leave for a while (member epoch -2)')
+    return invalidHeartbeat('only a member with an instance id can leave temporarily (member epoch -2)')
   }
   if (memberEpoch === MemberEpoch.joining) {
     const problem = checkJoining(request)
     if (problem !== undefined) return problem
   }
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
-    const message = `The assignor ${serverAssignor} is not supported here; choose one of ${assignors.join(', ')}`
+    const message = `The assignor ${serverAssignor} is not supported; choose one of ${assignors.join(', ')}`
     return refusal(ErrorCode.UNSUPPORTED_ASSIGNOR, message)
   }
   return undefined
@@ -43,12 +43,12 @@ export function checkHeartbeat(
 /** A member that joins must describe itself completely and own no partitions. */
 function checkJoining(request: ConsumerGroupHeartbeatRequest): Refusal | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request
-  if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a member that joins must give its rebalance timeout')
+  if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a joining member must provide its rebalance timeout')
   if (topicPartitions === null || topicPartitions.length > 0) {
-    return invalidHeartbeat('a member that joins must give an empty list of partitions')
+    return invalidHeartbeat('a joining member must provide an empty list of partitions')
   }
   if (subscribedTopicNames === null && subscribedTopicRegex === null) {
-    return invalidHeartbeat('a member that joins must give the names or the regular expression of its topics')
+    return invalidHeartbeat('a joining member must provide topic names or a regular expression to subscribe to')
   }
   return undefined
 }

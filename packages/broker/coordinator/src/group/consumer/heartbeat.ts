@@ -31,7 +31,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   const { settings } = context
   const problem = settings['group.coordinator.rebalance.protocols'].includes('consumer')
     ? checkHeartbeat(input.request, { version, assignors: settings['group.consumer.assignors'] })
-    : refusal(ErrorCode.UNSUPPORTED_VERSION, 'Consumer groups are off here (group.coordinator.rebalance.protocols)')
+    : refusal(ErrorCode.UNSUPPORTED_VERSION, 'The consumer group protocol is disabled (group.coordinator.rebalance.protocols)')
   if (problem !== undefined) {
     context.respond(requestId, heartbeatFailure(problem))
     return
@@ -66,7 +66,7 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusa
   const known = identify(group, request)
   if ('refusal' in known) return known.refusal
   if (known.member === undefined && group.members.size >= context.settings['group.consumer.max.size']) {
-    const message = `Group ${groupId} has as many members as it may have (group.consumer.max.size)`
+    const message = `Group ${groupId} has reached its maximum number of members (group.consumer.max.size)`
     return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
   }
   const member = updatedMember(known.member, input)
@@ -119,7 +119,7 @@ function openGroup(
     return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }
   }
   if (memberEpoch !== MemberEpoch.joining) {
-    const message = `There is no consumer group ${groupId}: join again with member epoch 0`
+    const message = `Consumer group ${groupId} does not exist: join again with member epoch 0`
     return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }
   }
   const created = new ConsumerGroup(groupId, new UndoLog())

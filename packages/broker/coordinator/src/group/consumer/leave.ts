@@ -21,7 +21,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   const { groupId, memberId, memberEpoch } = request
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) {
-    const answer = refusal(ErrorCode.GROUP_ID_NOT_FOUND, `There is no consumer group ${groupId}`)
+    const answer = refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} does not exist`)
     context.respond(requestId, heartbeatFailure(answer))
     return
   }

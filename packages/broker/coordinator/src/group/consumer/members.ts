@@ -29,7 +29,7 @@ export function findMember(
     return { refusal: refusal(ErrorCode.UNKNOWN_MEMBER_ID, message) }
   }
   if (owner !== memberId) {
-    const message = `Instance id ${instanceId} is another member's by now (${owner}): this one must stop`
+    const message = `Instance id ${instanceId} now belongs to another member (${owner}): this member must stop`
     return { refusal: refusal(ErrorCode.FENCED_INSTANCE_ID, message) }
   }
   return { member }
@@ -64,7 +64,7 @@ function identifyJoining(
   const current = group.currentOf(owner)
   const isClassic = group.members.get(owner)?.classicMemberMetadata != null
   if (!isClassic && current.memberEpoch !== MemberEpoch.leavingTemporarily) {
-    const message = `Instance id ${instanceId} is still that of member ${owner}: wait until it has left or its session ends`
+    const message = `Instance id ${instanceId} is still in use by member ${owner}: wait until that member leaves or its session expires`
     return { refusal: refusal(ErrorCode.UNRELEASED_INSTANCE_ID, message) }
   }
   const { assigned } = current
@@ -78,7 +78,7 @@ function checkEpoch(
 ): Refusal | undefined {
   const owned = topicPartitions === null ? null : assignmentOf(topicPartitions)
   if (!isKnownState(current.state) && (owned === null || owned.size > 0)) {
-    return fenced(`Its state (${current.state}) is not known to this broker`)
+    return fenced(`The member's state (${current.state}) is unknown to this broker`)
   }
   if (memberEpoch === current.memberEpoch) return undefined
   if (memberEpoch > current.memberEpoch) {
@@ -91,4 +91,4 @@ function checkEpoch(
 const isOwn = (owned: Assignment | null, assigned: Assignment): boolean => owned !== null && isSubset(owned, assigned)
 
 const fenced = (why: string): Refusal =>
-  refusal(ErrorCode.FENCED_MEMBER_EPOCH, `${why}: give up all partitions and join again with member epoch 0`)
+  refusal(ErrorCode.FENCED_MEMBER_EPOCH, `${why}: release all partitions and join again with member epoch 0`)

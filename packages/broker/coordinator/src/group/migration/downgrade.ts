@@ -57,7 +57,7 @@ export function downgradeGroup(
     epoch: classic.generation,
     memberCount: remaining.size
   })
-  prepareRebalance(context, classic, 'the last member of the consumer protocol has left')
+  prepareRebalance(context, classic, 'the last member using the consumer protocol has left')
 }
 
 function classicGroupOf(context: GroupContext, group: ConsumerGroup, members: Members): ClassicGroup {

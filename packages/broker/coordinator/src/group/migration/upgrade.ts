@@ -43,7 +43,7 @@ export function convertClassicGroup(
   const claim = createClaims()
   for (const member of assignedFirst(classic)) {
     const converted = convertMember(context, classic, member)
-    if (converted === undefined) return cannot(group, `the subscription of member ${member.memberId} cannot be read`)
+    if (converted === undefined) return cannot(group, `the subscription of member ${member.memberId} cannot be parsed`)
     members.push({ ...converted, assigned: claim(converted.assigned) })
   }
   const topics = new Set(members.flatMap(({ member }) => member.subscribedTopicNames))
@@ -88,14 +88,14 @@ function createClaims(): (wanted: Assignment) => Assignment {
 function problemOf({ settings }: GroupContext, { protocolType, members }: ClassicGroup): string | undefined {
   if (protocolType !== CONSUMER_PROTOCOL_TYPE) return `its members use the protocol type ${protocolType}`
   if (!allowsMigration(settings, 'upgrade')) {
-    return 'it has members of the classic protocol, and group.consumer.migration.policy does not let it change'
+    return 'it has members using the classic protocol, and group.consumer.migration.policy does not allow the upgrade'
   }
   if (members.size > settings['group.consumer.max.size']) return 'it has more members than group.consumer.max.size'
   return undefined
 }
 
 const cannot = (groupId: string, why: string): { readonly refusal: Refusal } => ({
-  refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} does not become a consumer group: ${why}`)
+  refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} cannot be converted to a consumer group: ${why}`)
 })
 
 /** Returns undefined if the member's subscription or assignment cannot be decoded. */
@@ -150,5 +150,5 @@ export function restoreAfterUpgrade(context: GroupContext, classic: ClassicGroup
     member.isNew = false
     extendSession(context, classic, member)
   }
-  prepareRebalance(context, classic, 'the change into a consumer group could not be stored')
+  prepareRebalance(context, classic, 'the conversion to a consumer group could not be stored')
 }

@@ -58,7 +58,7 @@ function plan(
     const partitions = asked.map(({ partitionIndex: partition, startOffset }) => {
       const name = `${topicName}-${partition}`
       if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
-        return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no partition ${name}`) }
+        return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
       }
       // If the request names a partition twice, the last offset counts.
       const start = indexes.get(name) ?? starts.length

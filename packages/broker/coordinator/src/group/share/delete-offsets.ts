@@ -48,7 +48,7 @@ function checkTopics(
     const topicId = cluster.topics.byName(topicName)?.id ?? ZERO_TOPIC_ID
     if (known.has(topicId)) return { topicName, topicId, ...SUCCESS }
     const message =
-      topicId === ZERO_TOPIC_ID ? `There is no topic ${topicName}` : `Group ${groupId} has no offsets in ${topicName}`
+      topicId === ZERO_TOPIC_ID ? `Topic ${topicName} does not exist` : `Group ${groupId} has no offsets in ${topicName}`
     return { topicName, topicId: ZERO_TOPIC_ID, ...refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
   })
 }

@@ -14,10 +14,10 @@ export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): Refusa
   if (memberId === '' || memberId.length > MEMBER_ID_LENGTH_MAX) {
     return invalidHeartbeat(`the member id must have 1 to ${MEMBER_ID_LENGTH_MAX} characters: use a random uuid`)
   }
-  if (rackId === '') return invalidHeartbeat('the rack id is empty: leave it out, or give it a value')
-  if (memberEpoch < MemberEpoch.leaving) return invalidHeartbeat(`${memberEpoch} is no member epoch in a share group`)
+  if (rackId === '') return invalidHeartbeat('the rack id is empty: omit it or set a value')
+  if (memberEpoch < MemberEpoch.leaving) return invalidHeartbeat(`${memberEpoch} is not a valid member epoch in a share group`)
   if (memberEpoch === MemberEpoch.joining && (subscribedTopicNames ?? []).length === 0) {
-    return invalidHeartbeat('a member that joins must give the names of its topics')
+    return invalidHeartbeat('a joining member must provide the names of the topics to subscribe to')
   }
   return undefined
 }
@@ -31,13 +31,13 @@ export function checkShareMember(
   const isKnown = group.members.has(memberId)
   if (memberEpoch === MemberEpoch.joining) {
     if (isKnown || group.members.size < sizeMax) return undefined
-    const message = `Group ${groupId} has ${sizeMax} members, as many as it may have (group.share.max.size)`
+    const message = `Group ${groupId} has reached its maximum of ${sizeMax} members (group.share.max.size)`
     return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
   }
   if (!isKnown) {
     return refusal(
       ErrorCode.UNKNOWN_MEMBER_ID,
-      `${memberId} is no member of ${groupId}: join again with member epoch 0`
+      `${memberId} is not a member of ${groupId}: join again with member epoch 0`
     )
   }
   const current = group.current.get(memberId)

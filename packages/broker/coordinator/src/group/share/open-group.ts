@@ -21,7 +21,7 @@ export function openShareGroup(
 export function openEmptyShareGroup(...open: Parameters<typeof openShareGroup>): ShareGroup | Refusal {
   const group = openShareGroup(...open)
   if ('errorCode' in group || group.members.size === 0) return group
-  const message = `Share group ${group.groupId} has members: stop them, or wait until their sessions have ended`
+  const message = `Share group ${group.groupId} has members: stop them, or wait until their sessions expire`
   return refusal(ErrorCode.NON_EMPTY_GROUP, message)
 }
 

@@ -45,7 +45,7 @@ export function startJob(context: GroupContext, groupId: string, { records, call
 
 function call(context: GroupContext, job: RunningJob): void {
   const { task } = job
-  const late = refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'No share coordinator has answered in time')
+  const late = refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Timed out waiting for a share coordinator')
   job.timer = context.setTimer(JOB_TIMEOUT_MS, { type: 'share-task-done', task, outcomes: task.calls.map(() => late) })
   context.run(task)
 }
@@ -96,7 +96,7 @@ export function waitForJob(
   const soft = context.state.shareSoftState.get(groupId)
   if (soft?.job === undefined) return false
   if (soft.waiting.length < WAITING_MAX) soft.waiting.push(input)
-  else refuse(refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests wait for group ${groupId}: try again`))
+  else refuse(refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests are pending for group ${groupId}: try again`))
   return true
 }
 

@@ -28,7 +28,7 @@ type Refusal = ReturnType<typeof withoutState>
 const success: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const unknownPartition = withoutState(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic has no such partition')
 const neverMade = withoutState(ErrorCode.INVALID_REQUEST, 'The share group has no state for this partition')
-const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the share partition was made anew')
+const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the share partition was reinitialized')
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
 
@@ -182,6 +182,6 @@ function save<Answer>(
 }
 
 function notSaved(errorCode: number): Refusal {
-  const message = `__share_group_state did not take the change: ${errorInfo(errorCode).name}`
+  const message = `__share_group_state rejected the change: ${errorInfo(errorCode).name}`
   return withoutState(coordinatorAppendError(errorCode) ?? errorCode, message)
 }

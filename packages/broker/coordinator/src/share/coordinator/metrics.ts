@@ -18,7 +18,7 @@ export const shareCoordinatorMetrics = defineMetrics({
   states: {
     name: 'gregor_share_coordinator_states',
     type: 'gauge',
-    help: 'States that this broker keeps: one for each partition in each share group.'
+    help: 'Share partition states on this broker: one per partition per share group.'
   },
   records: {
     name: 'gregor_share_coordinator_records_total',
@@ -28,7 +28,7 @@ export const shareCoordinatorMetrics = defineMetrics({
   appendFailures: {
     name: 'gregor_share_coordinator_append_failures_total',
     type: 'counter',
-    help: 'Batches that __share_group_state refused or did not commit in time, by error.',
+    help: 'Batches that __share_group_state rejected or did not commit in time, by error.',
     labels: ['error']
   },
   loadSeconds: {
@@ -55,7 +55,7 @@ export function createShareObserver({
     loaded({ partition, durationMs, recordCount }) {
       loadSeconds.observe(durationMs / 1000)
       const fields = { partition, records: recordCount, durationMs: Math.round(durationMs) }
-      logger[recordCount === 0 ? 'debug' : 'info'](fields, 'Loaded the state of share groups')
+      logger[recordCount === 0 ? 'debug' : 'info'](fields, 'Loaded share group state')
     },
     appended({ partition, recordCount }) {
       records.inc(recordCount)
@@ -64,7 +64,7 @@ export function createShareObserver({
     appendFailed({ partition, errorCode }) {
       const error = errorInfo(errorCode).name
       metrics.counter(shareCoordinatorMetrics.appendFailures, { error }).inc()
-      if (!failing.has(partition)) logger.warn({ partition, error }, 'The state of share groups was not saved')
+      if (!failing.has(partition)) logger.warn({ partition, error }, 'Failed to save share group state')
       failing.add(partition)
     }
   }

@@ -88,7 +88,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.served(answer).responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])).toEqual([
       [0, null],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Group g has no offsets in unread'],
-      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'There is no topic missing']
+      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Topic missing does not exist']
     ])
     story.askToEnter('a')
     expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
@@ -222,7 +222,7 @@ test('the history tells what happened, and when members were heard', () => {
   story.served(story.forget('t'))
   const { events } = story.history()
   expect(events.map(({ what, detail }) => `${what}: ${detail}`)).toEqual([
-    'joined: by the share protocol',
+    'joined: using the share protocol',
     'assigned: 1 member, simple',
     'left: session timeout',
     'empty: no members',

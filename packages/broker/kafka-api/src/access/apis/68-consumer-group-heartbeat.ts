@@ -10,7 +10,7 @@ type Subscription = Pick<ConsumerGroupHeartbeatRequest, 'subscribedTopicNames'>
 
 /** A pattern matches only topics that the member may describe. */
 export const subscriptionAccess = <Request extends Subscription, ResponseInput>(): Access<Request, ResponseInput> => ({
-  needs: [{ rights: [topic.describe], when: 'the topics of the subscription' }],
+  needs: [{ rights: [topic.describe], when: 'subscribed topics' }],
   guard: ({ request, context, client, proceed, refuse }) => {
     const hidden = request.subscribedTopicNames?.find((name) => !client.may(topic.describe, name))
     if (hidden !== undefined) return refuse(client.refusal(topic.describe, hidden))

@@ -12,7 +12,7 @@ import { delegationToken, user } from '../rights.ts'
 
 /** Everybody may have tokens of their own (KIP-373). */
 export const createDelegationTokenAccess: Access<CreateDelegationTokenRequest, CreateDelegationTokenResponseInput> = {
-  needs: [{ rights: [user.createTokens], when: 'tokens for somebody else' }],
+  needs: [{ rights: [user.createTokens], when: 'tokens for another user' }],
   guard: (call) => {
     const { ownerPrincipalType: type, ownerPrincipalName: name } = call.request
     const owner = type && name ? principalText(type, name) : call.client.principal
@@ -24,7 +24,7 @@ export const describeDelegationTokenAccess: Access<
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponseInput
 > = {
-  needs: [{ rights: [delegationToken.describe, user.describeTokens], when: 'tokens of others', hides: true }],
+  needs: [{ rights: [delegationToken.describe, user.describeTokens], when: "other users' tokens", hides: true }],
   guard: ({ request, client, proceed }) =>
     withResponse(proceed(request), (response) => ({
       ...response,

@@ -56,7 +56,7 @@ function withVisibleTopics<Request, ResponseInput extends { readonly groups: rea
   eachOne: Access<Request, ResponseInput>
 ): Access<Request, ResponseInput> {
   return {
-    needs: [...eachOne.needs, { rights: [topic.describe], when: 'every topic of the members' }],
+    needs: [...eachOne.needs, { rights: [topic.describe], when: 'every topic that the members use' }],
     guard: (call) =>
       withResponse(eachOne.guard(call), (response) => ({
         ...response,

@@ -30,7 +30,7 @@ import { topicRefusal } from '../topic-access.ts'
 export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdResponseInput> = {
   needs: [
     { rights: [transactionalId.write], when: 'transactional producers' },
-    { rights: [cluster.idempotentWrite, topic.write], when: 'other producers, on any topic' }
+    { rights: [cluster.idempotentWrite, topic.write], when: 'non-transactional producers, on any topic' }
   ],
   guard: (call) => {
     const { client } = call

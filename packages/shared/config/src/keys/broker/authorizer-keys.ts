@@ -14,7 +14,7 @@ export const authorizerKeys = configKeys({
   'authorizer.class.name': stringKey({
     defaultValue: '',
     allowed: ['', standardAuthorizer, ...formerAuthorizers],
-    doc: 'Which authorizer decides what clients may do. Empty = everything is allowed. The names of Kafka mean the authorizer of Gregor, which decides by ACLs in the same way.'
+    doc: "The authorizer that decides what clients may do. If empty, everything is allowed. Kafka's class names select Gregor's authorizer, which evaluates ACLs in the same way."
   }),
   'super.users': stringKey({
     defaultValue: '',
@@ -22,16 +22,16 @@ export const authorizerKeys = configKeys({
       pattern: /^$|^\s*\w+:[^;]+(;\s*\w+:[^;]+)*;?\s*$/,
       words: 'principals separated by semicolons, as in User:admin;User:CN=tools'
     },
-    doc: 'Principals that may do everything, whatever the ACLs say, separated by semicolons. Where nodes speak TLS with each other, they are also the names of nodes.'
+    doc: 'Principals that may do everything regardless of ACLs, separated by semicolons. If nodes use TLS between each other, these principals are also the accepted node identities.'
   }),
   'allow.everyone.if.no.acl.found': booleanKey({
     defaultValue: false,
-    doc: 'Whether a resource that no ACL is about is open to everybody. Otherwise only super users have access to it.'
+    doc: 'Whether everyone may access a resource that has no ACLs. If false, only super users may access it.'
   }),
   'gregor.audit.topic': stringKey({
     defaultValue: '',
     own: true,
     form: { pattern: /^[\w.-]{0,249}$/, words: 'the name of a topic' },
-    doc: 'A topic that gets the lines of the audit log, too. It is created if it does not exist. Empty = none.'
+    doc: 'A topic that also receives the audit log entries. It is created if it does not exist. Empty = none.'
   })
 })

@@ -6,7 +6,7 @@ export const balanceKeys = configKeys({
     defaultValue: true,
     dynamic: true,
     own: true,
-    doc: 'The active controller moves partitions, so that brokers have even numbers of replicas, data, writes and leaders. A new broker takes its share.'
+    doc: 'Whether the active controller moves partitions to balance replicas, data, writes and leaders across brokers. A new broker receives its share automatically.'
   }),
   'gregor.balance.replace.after.ms': longKey({
     defaultValue: 900_000,
@@ -14,13 +14,13 @@ export const balanceKeys = configKeys({
     also: -1,
     dynamic: true,
     own: true,
-    doc: 'When a broker has been down for this long, other brokers copy the replicas that it had. -1 = never.'
+    doc: 'How long a broker may be down before its replicas are rebuilt on other brokers. -1 = never.'
   }),
   'gregor.drain': booleanKey({
     defaultValue: false,
     dynamic: true,
     own: true,
     whileRunning: true,
-    doc: 'This broker gives all its replicas to others, and gets no new ones. `gregor brokers drain` sets it.'
+    doc: 'Whether all replicas are moved off this broker and no new ones are placed on it. Set by `gregor brokers drain`.'
   })
 })

@@ -5,13 +5,13 @@ export const delegationTokenKeys = configKeys({
   'delegation.token.secret.key': optional(
     passwordKey({
       defaultValue: '',
-      doc: 'Turns delegation tokens on. Their passwords are made with it, so that all nodes need the same.'
+      doc: 'Enables delegation tokens. Token passwords are derived from this secret, so it must be the same on all nodes.'
     })
   ),
   'delegation.token.max.lifetime.ms': longKey({
     defaultValue: 604_800_000,
     min: 1,
-    doc: 'How long a delegation token can be renewed.'
+    doc: 'The maximum lifetime of a delegation token, after which it can no longer be renewed.'
   }),
   'delegation.token.expiry.time.ms': longKey({
     defaultValue: 86_400_000,

@@ -28,12 +28,12 @@ export const groupKeys = configKeys({
   'group.coordinator.rebalance.protocols': listKey({
     defaultValue: ['classic', 'consumer'],
     allowed: ['classic', 'consumer', 'share', 'streams'],
-    doc: 'The protocols that groups may use. Share groups depend on the feature share.version instead. streams is accepted, but such groups do not exist yet.'
+    doc: 'The protocols that groups may use. Share groups are controlled by the feature share.version instead. The value streams is accepted, but streams groups are not supported yet.'
   }),
   'group.consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,
     min: 1,
-    doc: 'How long a member of a consumer group (KIP-848) may be silent before it is removed.'
+    doc: 'How long a member of a consumer group (KIP-848) may go without a heartbeat before it is removed.'
   }),
   'group.consumer.min.session.timeout.ms': intKey({
     defaultValue: 45_000,
@@ -80,14 +80,14 @@ export const groupKeys = configKeys({
     min: 0,
     max: 10_000,
     own: true,
-    doc: 'How many groups per broker have their lag in the metrics (gregor_group_lag_records, gregor_group_lag_seconds). Groups with members come first. 0 = none.'
+    doc: 'The maximum number of groups per broker that have lag metrics (gregor_group_lag_records, gregor_group_lag_seconds). Groups with members take priority. 0 = none.'
   }),
   'group.history.events': intKey({
     defaultValue: 100,
     min: 0,
     max: 10_000,
     own: true,
-    doc: 'How many events per group the coordinator keeps in memory for `gregor groups describe --history`. All groups of one partition of __consumer_offsets have at most 5000 together. 0 = none.'
+    doc: 'How many events per group the coordinator keeps in memory for `gregor groups describe --history`. At most 5000 events are kept per partition of __consumer_offsets. 0 = none.'
   }),
   'group.consumer.migration.policy': stringKey({
     defaultValue: 'bidirectional',
@@ -97,12 +97,12 @@ export const groupKeys = configKeys({
   'offset.metadata.max.bytes': intKey({
     defaultValue: 4096,
     min: 0,
-    doc: 'The maximum length of the text that a client may store with a committed offset.'
+    doc: 'The maximum length of the metadata string that a client may store with a committed offset.'
   }),
   'offsets.commit.timeout.ms': intKey({
     defaultValue: 5000,
     min: 1,
-    doc: 'How long a commit of offsets may wait for the in-sync replicas.'
+    doc: 'How long an offset commit may wait for the in-sync replicas.'
   }),
   'offsets.retention.minutes': intKey({
     defaultValue: 10_080,
@@ -118,7 +118,7 @@ export const groupKeys = configKeys({
     defaultValue: 5_242_880,
     min: 1,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: offsets are loaded in parts that fit into the memory of the broker.'
+    doc: "Accepted for compatibility, without effect: offsets are loaded in chunks that fit in the broker's memory."
   }),
   'offsets.topic.compression.codec': intKey({
     defaultValue: 0,

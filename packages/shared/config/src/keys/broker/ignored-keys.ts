@@ -3,7 +3,7 @@ import { keyRows, type KeyRow } from '../key-rows.ts'
 
 /** Keys of Apache Kafka that tune what Gregor does not have. A file that sets them starts, unchanged. */
 export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
-  ...group('a broker has one event loop, and sizes its pool of I/O threads itself.', [
+  ...group('a broker has one event loop and sizes its I/O thread pool automatically.', [
     ['num.network.threads', 'int', 3, { min: 1, dynamic: true, scope: 'listener' }],
     ['num.io.threads', 'int', 8, { min: 1, dynamic: true }],
     ['background.threads', 'int', 10, { min: 1, dynamic: true }],
@@ -14,11 +14,11 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['share.coordinator.threads', 'int', 1]
   ]),
   ...group('gregor.memory.max.bytes limits the memory for requests.', [['queued.max.request.bytes', 'long', -1]]),
-  ...group('a start may take as long as it needs.', [['server.max.startup.time.ms', 'long', 2 ** 63]]),
-  ...group('regular expressions of groups are matched again whenever topics change.', [
+  ...group('startup has no time limit.', [['server.max.startup.time.ms', 'long', 2 ** 63]]),
+  ...group("groups' regular expressions are re-evaluated whenever topics change.", [
     ['group.consumer.regex.refresh.interval.ms', 'int', 600_000]
   ]),
-  ...group('a new assignment is made as soon as it is needed.', [
+  ...group('a new assignment is computed as soon as it is needed.', [
     ['group.consumer.assignment.interval.ms', 'int', 1_000, { min: 0, dynamic: true }],
     ['group.consumer.min.assignment.interval.ms', 'int', 0],
     ['group.consumer.max.assignment.interval.ms', 'int', 15_000],
@@ -26,16 +26,16 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['group.share.min.assignment.interval.ms', 'int', 0],
     ['group.share.max.assignment.interval.ms', 'int', 15_000]
   ]),
-  ...group('the share coordinator writes without delay and compression, and sizes its own buffers.', [
+  ...group('the share coordinator writes immediately, does not compress, and sizes its buffers automatically.', [
     ['share.coordinator.append.linger.ms', 'int', -1],
     ['share.coordinator.cached.buffer.max.bytes', 'int', 1_048_588, { dynamic: true }],
     ['share.coordinator.load.buffer.size', 'int', 5_242_880],
     ['share.coordinator.state.topic.compression.codec', 'int', 0]
   ]),
-  ...group('states at rest are written again when __share_group_state is pruned.', [
+  ...group('idle share partition states are rewritten when __share_group_state is pruned.', [
     ['share.coordinator.cold.partition.snapshot.interval.ms', 'int', 300_000]
   ]),
-  ...group('coordinators write waiting records at once, without a delay.', [
+  ...group('coordinators write pending records immediately.', [
     ['group.coordinator.append.linger.ms', 'int', -1],
     ['group.coordinator.cached.buffer.max.bytes', 'int', 1_048_588, { min: 524_288, dynamic: true }]
   ]),
@@ -50,23 +50,23 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['socket.connection.setup.timeout.ms', 'long', 10_000],
     ['socket.connection.setup.timeout.max.ms', 'long', 30_000]
   ]),
-  ...group('the content of a key store or trust store tells its format.', [
+  ...group('the format of a key store or trust store is detected from its content.', [
     ['ssl.keystore.type', 'string', 'JKS', { scope: 'listener' }],
     ['ssl.truststore.type', 'string', 'JKS', { scope: 'listener' }]
   ]),
-  ...group('Node brings its own TLS. ssl.enabled.protocols and ssl.cipher.suites limit it.', [
+  ...group('Node.js has its own TLS implementation. Restrict it with ssl.enabled.protocols and ssl.cipher.suites.', [
     ['ssl.keymanager.algorithm', 'string', 'SunX509', { scope: 'listener' }],
     ['ssl.protocol', 'string', 'TLSv1.3', { scope: 'listener' }],
     ['ssl.provider', 'string', undefined, { scope: 'listener' }],
     ['ssl.secure.random.implementation', 'string', undefined, { scope: 'listener' }],
     ['ssl.trustmanager.algorithm', 'string', 'PKIX', { scope: 'listener' }]
   ]),
-  ...group('the files of certificates may change at any time, to any name.', [
+  ...group('certificate files may be replaced at any time, and the names in them may change.', [
     ['ssl.allow.dn.changes', 'boolean', false, { scope: 'listener' }],
     ['ssl.allow.san.changes', 'boolean', false, { scope: 'listener' }]
   ]),
   ...group(
-    'brokers speak gRPC with each other, and log in at no listener for clients.',
+    'brokers communicate over gRPC and do not log in to client listeners.',
     [
       ['sasl.client.callback.handler.class', 'class', undefined],
       ['sasl.login.callback.handler.class', 'class', undefined],
@@ -105,23 +105,23 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     'mechanism'
   ),
   ...group(
-    'ACLs decide what the user of a token may do, and not its scopes.',
+    "authorization is based on ACLs for the token's user, not on the token's scopes.",
     [['sasl.oauthbearer.scope.claim.name', 'string', 'scope']],
     'mechanism'
   ),
-  ...group('leaders push records to followers, which do not fetch.', [
+  ...group('leaders push records to followers, so followers do not fetch.', [
     ['num.replica.fetchers', 'int', 1, { min: 1, dynamic: true }],
     ['replica.fetch.min.bytes', 'int', 1],
     ['replica.fetch.wait.max.ms', 'int', 500],
     ['replica.fetch.backoff.ms', 'int', 1_000]
   ]),
-  ...group('waiting requests are removed as soon as they are answered.', [
+  ...group('delayed requests are removed as soon as they complete.', [
     ['fetch.purgatory.purge.interval.requests', 'int', 1_000],
     ['producer.purgatory.purge.interval.requests', 'int', 1_000],
     ['delete.records.purgatory.purge.interval.requests', 'int', 1],
     ['share.fetch.purgatory.purge.interval.requests', 'int', 1_000]
   ]),
-  ...group('Gregor has its own Raft log for metadata, which does not need it.', [
+  ...group("Gregor's own Raft log for metadata does not need this setting.", [
     ['metadata.log.segment.bytes', 'int', 1_073_741_824],
     ['metadata.log.segment.ms', 'long', 604_800_000],
     ['metadata.max.retention.bytes', 'long', 104_857_600],
@@ -143,12 +143,12 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['kafka.metrics.polling.interval.secs', 'int', 10],
     ['kafka.metrics.reporters', 'list', []]
   ]),
-  ...group('one log is compacted at a time, with buffers of a fixed size.', [
+  ...group('logs are compacted one at a time, with fixed-size buffers.', [
     ['log.cleaner.threads', 'int', 1, { min: 0, dynamic: true }],
     ['log.cleaner.io.buffer.size', 'int', 524_288, { min: 0, dynamic: true }],
     ['log.cleaner.io.buffer.load.factor', 'double', 0.9, { dynamic: true }]
   ]),
-  ...group('Gregor speaks S3 itself (gregor.tier.bucket), and the bucket is its own list of segments.', [
+  ...group('Gregor has a built-in S3 client (gregor.tier.bucket) and finds segments by listing the bucket.', [
     ['remote.log.metadata.custom.metadata.max.bytes', 'int', 128],
     [
       'remote.log.metadata.manager.class.name',
@@ -162,7 +162,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['remote.log.storage.manager.class.path', 'string', undefined],
     ['remote.log.storage.manager.impl.prefix', 'string', 'rsm.config.']
   ]),
-  ...group('transfers to and from the bucket need no threads, and their number at a time is fixed.', [
+  ...group('bucket transfers do not use threads, and their concurrency is fixed.', [
     ['remote.log.manager.copier.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
     ['remote.log.manager.expiration.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
     ['remote.log.manager.follower.thread.pool.size', 'int', 2, { min: 1, dynamic: true }],
@@ -170,16 +170,16 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['remote.log.reader.max.pending.tasks', 'int', 100],
     ['remote.log.reader.threads', 'int', 10, { min: 1, dynamic: true }]
   ]),
-  ...group('the rates to and from the bucket hold at every moment, not for the mean of several windows.', [
+  ...group('bucket rate limits are enforced continuously, not averaged over several windows.', [
     ['remote.log.manager.copy.quota.window.num', 'int', 11],
     ['remote.log.manager.copy.quota.window.size.seconds', 'int', 1],
     ['remote.log.manager.fetch.quota.window.num', 'int', 11],
     ['remote.log.manager.fetch.quota.window.size.seconds', 'int', 1]
   ]),
-  ...group('a new replica always begins after what the bucket has.', [
+  ...group('a new replica always starts after the last offset in the bucket.', [
     ['follower.fetch.last.tiered.offset.enable', 'boolean', false, { dynamic: true }]
   ]),
-  ...group('work on logs starts when it is needed, and failures are reported at once.', [
+  ...group('log maintenance starts when it is needed, and failures are reported immediately.', [
     ['log.initial.task.delay.ms', 'long', 30_000],
     ['log.dir.failure.timeout.ms', 'long', 30_000]
   ])

@@ -9,7 +9,7 @@ export const logKeys = configKeys({
     defaultValue: 'producer',
     allowed: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     dynamic: true,
-    doc: 'Default of the topic config compression.type.'
+    doc: 'The default for the topic config compression.type.'
   }),
   'compression.gzip.level': intKey({
     defaultValue: -1,
@@ -17,84 +17,84 @@ export const logKeys = configKeys({
     max: 9,
     also: -1,
     dynamic: true,
-    doc: 'Default of the topic config compression.gzip.level.'
+    doc: 'The default for the topic config compression.gzip.level.'
   }),
   'compression.lz4.level': intKey({
     defaultValue: 9,
     min: 1,
     max: 17,
     dynamic: true,
-    doc: 'Default of the topic config compression.lz4.level.'
+    doc: 'The default for the topic config compression.lz4.level.'
   }),
   'compression.zstd.level': intKey({
     defaultValue: 3,
     min: -131_072,
     max: 22,
     dynamic: true,
-    doc: 'Default of the topic config compression.zstd.level.'
+    doc: 'The default for the topic config compression.zstd.level.'
   }),
   'cordoned.log.dirs': listKey({
     defaultValue: [],
     dynamic: true,
-    doc: 'The log dirs in which no new replicas are placed, separated by commas, or * for all. Those that are there stay and are served. A broker whose log dirs are all cordoned gets new replicas only when it is named in an assignment.'
+    doc: 'Comma-separated log dirs in which no new replicas are placed, or * for all. Existing replicas stay and are still served. A broker whose log dirs are all cordoned gets new replicas only through an explicit assignment.'
   }),
   'flush.before.ack': booleanKey({
     defaultValue: true,
     dynamic: true,
     own: true,
-    doc: 'Default of the topic config flush.before.ack.'
+    doc: 'The default for the topic config flush.before.ack.'
   }),
   'log.cleanup.policy': listKey({
     defaultValue: ['delete'],
     allowed: ['compact', 'delete'],
     dynamic: true,
-    doc: 'Default of the topic config cleanup.policy.'
+    doc: 'The default for the topic config cleanup.policy.'
   }),
   'log.cleaner.enable': booleanKey({
     defaultValue: true,
-    doc: 'Whether this broker compacts logs. Without it, compacted topics grow without limit, including those for consumer offsets and transactions.'
+    doc: 'Whether this broker compacts logs. If false, compacted topics grow without limit, including the internal topics for consumer offsets and transactions.'
   }),
   'log.cleaner.backoff.ms': longKey({
     defaultValue: 15_000,
     min: 0,
     dynamic: true,
-    doc: 'How often the broker looks for logs to compact. It uses at least 100 ms, and only looks at logs where a segment has ended or a waiting time is over.'
+    doc: 'How often the broker checks for logs to compact. The effective minimum is 100 ms. Only logs that have rolled a segment or reached a compaction deadline are checked.'
   }),
   'log.cleaner.dedupe.buffer.size': longKey({
     defaultValue: 134_217_728,
     dynamic: true,
-    doc: 'How many bytes of memory compaction may use for keys, at 16 bytes per key. It uses at least 1 MiB, and at most an eighth of gregor.memory.max.bytes. Logs with more new keys are compacted in several passes.'
+    doc: 'How many bytes of memory compaction may use for keys, at 16 bytes per key. The effective value is at least 1 MiB and at most an eighth of gregor.memory.max.bytes. Logs with more new keys than fit are compacted in several passes.'
   }),
   'log.cleaner.io.max.bytes.per.second': doubleKey({
     defaultValue: Number.MAX_VALUE,
     min: 0,
     dynamic: true,
-    doc: 'How fast compaction may read and write.'
+    doc: 'The maximum rate at which compaction reads and writes.'
   }),
   'log.cleaner.delete.retention.ms': longKey({
     defaultValue: 86_400_000,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config delete.retention.ms.'
+    doc: 'The default for the topic config delete.retention.ms.'
   }),
   'log.cleaner.max.compaction.lag.ms': longKey({
     defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
-    doc: 'Default of the topic config max.compaction.lag.ms.'
+    doc: 'The default for the topic config max.compaction.lag.ms.'
   }),
   'log.cleaner.min.cleanable.ratio': doubleKey({
     defaultValue: 0.5,
     min: 0,
     max: 1,
     dynamic: true,
-    doc: 'Default of the topic config min.cleanable.dirty.ratio.'
+    doc: 'The default for the topic config min.cleanable.dirty.ratio.'
   }),
   'log.cleaner.min.compaction.lag.ms': longKey({
     defaultValue: 0,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config min.compaction.lag.ms.'
+    doc: 'The default for the topic config min.compaction.lag.ms.'
   }),
   'log.flush.interval.messages': longKey({
     defaultValue: LONG_MAX,
@@ -132,44 +132,44 @@ export const logKeys = configKeys({
     defaultValue: 4096,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config index.interval.bytes.'
+    doc: 'The default for the topic config index.interval.bytes.'
   }),
   'log.index.size.max.bytes': intKey({
     defaultValue: 10_485_760,
     min: 4,
     dynamic: true,
-    doc: 'Default of the topic config segment.index.bytes.'
+    doc: 'The default for the topic config segment.index.bytes.'
   }),
   'log.journal.file.bytes': longKey({
     defaultValue: 33_554_432,
     min: 1024,
     max: 68_719_476_736,
     own: true,
-    doc: 'The size at which the journal begins its next file. A start after a crash reads the whole journal, so larger files make it slower.'
+    doc: 'The size at which the journal rolls to a new file. Crash recovery reads the entire journal, so larger files make it slower.'
   }),
   'log.journal.partitions.min': intKey({
     defaultValue: 1,
     min: 0,
     own: true,
-    doc: 'How many partitions of a log dir must have records to flush before the journal is used: it makes all of them durable with one write. With fewer partitions, each file is synced by itself. 0 = no journal.'
+    doc: 'The minimum number of partitions in a log dir with records to flush for the journal to be used. The journal makes all of them durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
   }),
   'log.message.timestamp.after.max.ms': longKey({
     defaultValue: 3_600_000,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config message.timestamp.after.max.ms.'
+    doc: 'The default for the topic config message.timestamp.after.max.ms.'
   }),
   'log.message.timestamp.before.max.ms': longKey({
     defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config message.timestamp.before.max.ms.'
+    doc: 'The default for the topic config message.timestamp.before.max.ms.'
   }),
   'log.message.timestamp.type': stringKey({
     defaultValue: 'CreateTime',
     allowed: ['CreateTime', 'LogAppendTime'],
     dynamic: true,
-    doc: 'Default of the topic config message.timestamp.type.'
+    doc: 'The default for the topic config message.timestamp.type.'
   }),
   'log.preallocate': booleanKey({
     defaultValue: false,
@@ -181,12 +181,12 @@ export const logKeys = configKeys({
     defaultValue: 268_435_456,
     min: 0,
     own: true,
-    doc: 'How much space to keep free on the disk of each log dir. With less, the broker refuses records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts continue. Followers and group coordinators may use half of the space. 0 = none.'
+    doc: 'How much space to keep free on the disk of each log dir. Below this, the broker rejects records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts still work. Followers and group coordinators may use half of the reserved space. 0 = none.'
   }),
   'log.retention.bytes': longKey({
     defaultValue: -1,
     dynamic: true,
-    doc: 'Default of the topic config retention.bytes.'
+    doc: 'The default for the topic config retention.bytes.'
   }),
   'log.retention.check.interval.ms': longKey({
     defaultValue: 300_000,
@@ -196,13 +196,13 @@ export const logKeys = configKeys({
   'log.retention.hours': intKey({
     defaultValue: 168,
     min: -1,
-    doc: 'Default of the topic config retention.ms, in hours. Used when log.retention.ms and log.retention.minutes are not set.'
+    doc: 'The default for the topic config retention.ms, in hours. Used when log.retention.ms and log.retention.minutes are not set.'
   }),
   'log.retention.minutes': optional(
     intKey({
       defaultValue: 0,
       min: -1,
-      doc: 'Default of the topic config retention.ms, in minutes. Used when log.retention.ms is not set.'
+      doc: 'The default for the topic config retention.ms, in minutes. Used when log.retention.ms is not set.'
     })
   ),
   'log.retention.ms': optional(
@@ -210,27 +210,27 @@ export const logKeys = configKeys({
       defaultValue: 0,
       min: -1,
       dynamic: true,
-      doc: 'Default of the topic config retention.ms.'
+      doc: 'The default for the topic config retention.ms.'
     })
   ),
   'log.roll.hours': intKey({
     defaultValue: 168,
     min: 1,
-    doc: 'Default of the topic config segment.ms, in hours. Used when log.roll.ms is not set.'
+    doc: 'The default for the topic config segment.ms, in hours. Used when log.roll.ms is not set.'
   }),
   'log.roll.ms': optional(
     longKey({
       defaultValue: 0,
       min: 1,
       dynamic: true,
-      doc: 'Default of the topic config segment.ms.'
+      doc: 'The default for the topic config segment.ms.'
     })
   ),
   'log.roll.jitter.hours': intKey({
     defaultValue: 0,
     min: 0,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a segment ends with the first append after segment.ms.'
+    doc: 'Accepted for compatibility, without effect: a segment is rolled on the first append after segment.ms.'
   }),
   'log.roll.jitter.ms': optional(
     longKey({
@@ -238,38 +238,38 @@ export const logKeys = configKeys({
       min: 0,
       dynamic: true,
       ignored: true,
-      doc: 'Accepted for compatibility, without effect: a segment ends with the first append after segment.ms.'
+      doc: 'Accepted for compatibility, without effect: a segment is rolled on the first append after segment.ms.'
     })
   ),
   'log.scrub.bytes.per.second': longKey({
     defaultValue: 1_048_576,
     min: 0,
     own: true,
-    doc: 'How fast the scrub may read each log dir. Once a day it checks all records against their checksums, so that damage is repaired while another replica is good. 0 = no scrub.'
+    doc: 'The maximum rate at which the scrubber reads each log dir. Once a day it verifies the checksums of all records, so that damage is repaired while another replica is still intact. 0 = no scrubbing.'
   }),
   'log.segment.bytes': intKey({
     defaultValue: 1_073_741_824,
     min: 14,
     dynamic: true,
-    doc: 'Default of the topic config segment.bytes.'
+    doc: 'The default for the topic config segment.bytes.'
   }),
   'log.segment.delete.delay.ms': longKey({
     defaultValue: 60_000,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config file.delete.delay.ms.'
+    doc: 'The default for the topic config file.delete.delay.ms.'
   }),
   'message.max.bytes': intKey({
     defaultValue: 1_048_588,
     min: 0,
     dynamic: true,
-    doc: 'Default of the topic config max.message.bytes.'
+    doc: 'The default for the topic config max.message.bytes.'
   }),
   'replica.alter.log.dirs.io.max.bytes.per.second': longKey({
     defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
-    doc: 'How fast the broker may copy replicas from one of its log dirs to another.'
+    doc: 'The maximum rate at which the broker copies replicas between its log dirs.'
   }),
   'producer.id.expiration.ms': intKey({
     defaultValue: 86_400_000,
@@ -281,6 +281,6 @@ export const logKeys = configKeys({
     defaultValue: 600_000,
     min: 1,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: expired producers are found when they matter.'
+    doc: 'Accepted for compatibility, without effect: expired producers are detected on demand.'
   })
 })

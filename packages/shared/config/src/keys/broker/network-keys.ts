@@ -11,7 +11,7 @@ export const networkKeys = configKeys({
   'socket.request.max.bytes': intKey({
     defaultValue: 104_857_600,
     min: 1,
-    doc: 'The maximum size of a request. A larger one closes its connection.'
+    doc: 'The maximum size of a request. The broker closes a connection that sends a larger request.'
   }),
   'socket.listen.backlog.size': intKey({
     defaultValue: 50,
@@ -23,7 +23,7 @@ export const networkKeys = configKeys({
     min: 0,
     dynamic: true,
     scope: 'listener',
-    doc: 'The maximum number of client connections. When there are several listeners, it does not hold for that of inter.broker.listener.name, so that operators still get in. A listener can have a maximum of its own in addition, as listener.name.external.max.connections.'
+    doc: 'The maximum number of client connections. If there are several listeners, the limit does not apply to inter.broker.listener.name, so that operators can still connect. A listener can also have its own limit, such as listener.name.external.max.connections.'
   }),
   'max.connections.per.ip': intKey({
     defaultValue: INT_MAX,
@@ -38,30 +38,30 @@ export const networkKeys = configKeys({
       words: 'addresses with their limits, as in 10.0.0.7:100,10.0.0.8:200'
     },
     dynamic: true,
-    doc: 'Values of max.connections.per.ip for single addresses, each as address:count.'
+    doc: 'Per-address overrides of max.connections.per.ip, each as address:count.'
   }),
   'max.connection.creation.rate': intKey({
     defaultValue: INT_MAX,
     min: 0,
     dynamic: true,
     scope: 'listener',
-    doc: 'How many new connections per second are served. Others wait. A listener can have a rate of its own in addition.'
+    doc: 'The maximum number of new connections per second. Further connections are delayed. A listener can also have its own limit.'
   }),
   'connections.max.idle.ms': longKey({
     defaultValue: 600_000,
     min: -1,
-    doc: 'After how long an idle connection is closed. -1 = never.'
+    doc: 'How long a connection may be idle before it is closed. -1 = never.'
   }),
   'gregor.memory.max.bytes': longKey({
     defaultValue: 512 * 1024 * 1024,
     min: MEMORY_BYTES_MIN,
     own: true,
-    doc: 'About how much memory the broker may use. When requests or responses have used their share, clients wait. With gregor.processes above 1, all processes of the host divide it; when not set, each has the default.'
+    doc: "The approximate memory limit of the broker. When requests or responses have used up their share, clients have to wait. If gregor.processes is above 1, the value is divided among the host's processes; if it is not set, each process gets the default."
   }),
   'queued.max.requests': intKey({
     defaultValue: 500,
     min: 1,
-    doc: 'How many requests of one connection may be in progress before the broker stops reading from it.'
+    doc: 'How many requests may be in flight on one connection before the broker stops reading from it.'
   }),
   'max.request.partition.size.limit': intKey({
     defaultValue: 2000,
@@ -71,6 +71,6 @@ export const networkKeys = configKeys({
   'request.timeout.ms': intKey({
     defaultValue: 30_000,
     min: 1,
-    doc: 'How long a request to another node may take, including retries. A client connection that blocks others for this long is closed.'
+    doc: 'How long a request to another node may take, including retries. A client connection that blocks other connections for this long is closed.'
   })
 })

@@ -4,7 +4,7 @@ import { booleanKey, configKeys, intKey, listKey, longKey } from '../../config-k
 export const quorumKeys = configKeys({
   'controller.quorum.voters': listKey({
     defaultValue: [],
-    doc: 'The first voters on the metadata, each as id@host:port. The quorum starts when all of them run. After that, kafka-metadata-quorum adds and removes voters. Nodes that are not listed join as observers.'
+    doc: 'The initial voters of the metadata quorum, each as id@host:port. The quorum starts once all of them are running. After that, use kafka-metadata-quorum to add and remove voters. Nodes that are not listed join as observers.'
   }),
   'controller.quorum.bootstrap.servers': listKey({
     defaultValue: [],
@@ -13,13 +13,13 @@ export const quorumKeys = configKeys({
   'controller.quorum.election.timeout.ms': intKey({
     defaultValue: 1000,
     min: 50,
-    doc: 'How long a node waits for the active controller before it starts an election. A random part of it is added.'
+    doc: 'How long a node waits for the active controller before it starts an election. A random fraction of this time is added.'
   }),
   'controller.quorum.fetch.timeout.ms': intKey({
     defaultValue: 2000,
     min: 50,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: an active controller steps down when it does not reach a majority for controller.quorum.election.timeout.ms.'
+    doc: 'Accepted for compatibility, without effect: an active controller steps down when it cannot reach a majority for controller.quorum.election.timeout.ms.'
   }),
   'controller.quorum.request.timeout.ms': intKey({
     defaultValue: 2000,
@@ -35,13 +35,13 @@ export const quorumKeys = configKeys({
   'broker.session.timeout.ms': intKey({
     defaultValue: 9000,
     min: 1,
-    doc: 'How long a broker may be silent before the active controller fences it. This is the last resort: a broken connection is noticed at once.'
+    doc: 'How long a broker may go without a heartbeat before the active controller fences it. This is a last resort, because a broken connection is detected immediately.'
   }),
   'initial.broker.registration.timeout.ms': intKey({
     defaultValue: 60_000,
     min: 1,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a starting broker tries to register until it succeeds, and logs what it waits for.'
+    doc: 'Accepted for compatibility, without effect: a starting broker tries to register until it succeeds, and logs what it is waiting for.'
   }),
   'controlled.shutdown.enable': booleanKey({
     defaultValue: true,
@@ -50,18 +50,18 @@ export const quorumKeys = configKeys({
   'metadata.log.max.record.bytes.between.snapshots': longKey({
     defaultValue: 20_971_520,
     min: 1,
-    doc: 'After how many bytes of metadata records the next snapshot is made.'
+    doc: 'How many bytes of metadata records are written between snapshots.'
   }),
   'metadata.log.max.snapshot.interval.ms': longKey({
     defaultValue: 3_600_000,
     min: 0,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: snapshots are made by size only.'
+    doc: 'Accepted for compatibility, without effect: snapshots are triggered by size only.'
   }),
   'leader.imbalance.check.interval.seconds': longKey({
     defaultValue: 300,
     min: 1,
-    doc: 'How often the controller looks for partitions that are not led by their preferred replica.'
+    doc: 'How often the controller checks for partitions that are not led by their preferred replica.'
   }),
   'auto.leader.rebalance.enable': booleanKey({
     defaultValue: true,

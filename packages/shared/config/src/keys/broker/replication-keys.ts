@@ -12,46 +12,46 @@ export const replicationKeys = configKeys({
     defaultValue: 1,
     min: 1,
     dynamic: true,
-    doc: 'Default of the topic config min.insync.replicas.'
+    doc: 'The default for the topic config min.insync.replicas.'
   }),
   'unclean.leader.election.enable': booleanKey({
     defaultValue: false,
     dynamic: true,
-    doc: 'Default of the topic config unclean.leader.election.enable.'
+    doc: 'The default for the topic config unclean.leader.election.enable.'
   }),
   'replica.lag.time.max.ms': longKey({
     defaultValue: 30_000,
     min: 1,
-    doc: 'A follower that has not caught up for this long leaves the in-sync replicas.'
+    doc: 'A follower that has not caught up for this long is removed from the in-sync replicas.'
   }),
   'replica.fetch.max.bytes': intKey({
     defaultValue: 1_048_576,
     min: 0,
-    doc: 'About how many bytes of one partition a leader sends to a follower at once.'
+    doc: 'The approximate maximum number of bytes of one partition that a leader sends to a follower in one message.'
   }),
   'replica.fetch.response.max.bytes': intKey({
     defaultValue: 10_485_760,
     min: 0,
-    doc: 'About how many bytes of all partitions may be on their way to a follower.'
+    doc: 'The approximate maximum number of bytes in flight to a follower, across all partitions.'
   }),
   'replica.catchup.max.bytes.per.second': longKey({
     defaultValue: LONG_MAX,
     min: 1,
     dynamic: true,
     own: true,
-    doc: 'How fast this broker sends records to all followers that are not in sync, besides what producers write meanwhile. It sends less while that slows producers down. Partitions that refuse writes have no limit.'
+    doc: 'The maximum total rate at which this broker sends records to out-of-sync followers, on top of what producers are currently writing. The broker sends less if catch-up traffic slows producers down. Partitions that are rejecting writes are not limited.'
   }),
   'leader.replication.throttled.rate': longKey({
     defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
-    doc: 'How many bytes a second this broker sends to followers that are not in sync, for the partitions whose leader.replication.throttled.replicas name it.'
+    doc: 'The maximum bytes per second that this broker sends to out-of-sync followers, for partitions whose leader.replication.throttled.replicas includes this broker.'
   }),
   'follower.replication.throttled.rate': longKey({
     defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
-    doc: 'How many bytes a second this broker copies from leaders while it is not in sync, for the partitions whose follower.replication.throttled.replicas name it.'
+    doc: 'The maximum bytes per second that this broker copies from leaders while it is out of sync, for partitions whose follower.replication.throttled.replicas includes this broker.'
   }),
   'replica.high.watermark.checkpoint.interval.ms': longKey({
     defaultValue: 5000,
@@ -62,7 +62,7 @@ export const replicationKeys = configKeys({
     stringKey({
       defaultValue: '',
       allowed: ['', rackAwareSelector],
-      doc: 'Which replica consumers read from (KIP-392). When not set: the leader. RackAwareReplicaSelector: an in-sync replica in the rack that the consumer names in client.rack. Set it on all brokers, with broker.rack. Any other class causes a warning, and consumers read from the leader.'
+      doc: "Selects the replica that consumers read from (KIP-392). By default they read from the leader. With RackAwareReplicaSelector they read from an in-sync replica in the consumer's client.rack. Set it on all brokers, together with broker.rack. Any other class causes a warning, and consumers read from the leader."
     })
   ),
   'max.incremental.fetch.session.cache.slots': intKey({
@@ -73,6 +73,6 @@ export const replicationKeys = configKeys({
   'fetch.max.bytes': intKey({
     defaultValue: 57_671_680,
     min: 1024,
-    doc: 'The maximum size of a response to a fetch. A single batch may exceed it.'
+    doc: 'The maximum size of a fetch response. A single batch may exceed it.'
   })
 })

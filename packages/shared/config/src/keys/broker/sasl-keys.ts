@@ -5,43 +5,43 @@ export const saslKeys = configKeys({
   'sasl.enabled.mechanisms': listKey({
     defaultValue: ['GSSAPI'],
     scope: 'listener',
-    doc: 'By which mechanisms clients log in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. The default is that of Kafka, which Gregor does not have: a listener with SASL needs this key.'
+    doc: "The SASL mechanisms that clients may use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. Gregor does not support Kafka's default, so this key must be set for a SASL listener."
   }),
   'sasl.jaas.config': optional(
     passwordKey({
       defaultValue: '',
       scope: 'mechanism',
-      doc: 'The login module of a mechanism. It counts only for a listener and a mechanism, as in listener.name.external.plain.sasl.jaas.config. PLAIN has its users there, as user_NAME="password".'
+      doc: 'The login module of a mechanism. It takes effect only with a listener and mechanism prefix, as in listener.name.external.plain.sasl.jaas.config. PLAIN users are defined here, as user_NAME="password".'
     })
   ),
   'sasl.server.callback.handler.class': optional<string>({
     type: 'class',
     defaultValue: '',
     scope: 'mechanism',
-    doc: 'The Java class that checks logins in Kafka. For OAUTHBEARER, OAuthBearerValidatorCallbackHandler means what Gregor does anyway. Any other class prevents the start.'
+    doc: "The Java class that validates logins in Kafka. For OAUTHBEARER, OAuthBearerValidatorCallbackHandler is accepted and matches Gregor's built-in behavior. With any other class, the broker does not start."
   }),
   'connection.failed.authentication.delay.ms': intKey({
     defaultValue: 100,
     min: 0,
-    doc: 'How long a client with wrong credentials waits for the answer.'
+    doc: 'How long the response to a failed login is delayed.'
   }),
   'connections.max.reauth.ms': longKey({
     defaultValue: 0,
     min: 0,
     scope: 'mechanism',
-    doc: 'After how long a client must log in again, or its connection is closed. 0 = never.'
+    doc: 'How long a login is valid. A client must re-authenticate within this time, or its connection is closed. 0 = no limit.'
   }),
   'sasl.server.max.receive.size': intKey({
     defaultValue: 524_288,
     min: 1,
     scope: 'mechanism',
-    doc: 'The maximum size of a request in bytes before its client has logged in.'
+    doc: 'The maximum size of a request in bytes before the client has logged in.'
   }),
   'gregor.bootstrap.scram': optional(
     passwordKey({
       defaultValue: '',
       own: true,
-      doc: 'The first users of a new cluster, as in SCRAM-SHA-512=[name=admin,password="…"]. Once the cluster exists the key has no effect.'
+      doc: 'The initial users of a new cluster, as in SCRAM-SHA-512=[name=admin,password="…"]. The key has no effect once the cluster exists.'
     })
   )
 })

@@ -8,7 +8,7 @@ export const shareKeys = configKeys({
   'group.share.session.timeout.ms': intKey({
     defaultValue: 45_000,
     min: 1,
-    doc: 'How long a member of a share group may be silent before it is removed.'
+    doc: 'How long a member of a share group may go without a heartbeat before it is removed.'
   }),
   'group.share.min.session.timeout.ms': intKey({ defaultValue: 45_000, min: 1, doc: lowerLimit('session.timeout.ms') }),
   'group.share.max.session.timeout.ms': intKey({ defaultValue: 60_000, min: 1, doc: upperLimit('session.timeout.ms') }),
@@ -43,7 +43,7 @@ export const shareKeys = configKeys({
     defaultValue: 30_000,
     min: 1000,
     max: 3_600_000,
-    doc: 'How long a member of a share group has a record to itself. Then the record is delivered again.'
+    doc: 'How long a member of a share group holds the lock on a record. When the lock expires, the record is delivered again.'
   }),
   'group.share.min.record.lock.duration.ms': intKey({
     defaultValue: 15_000,
@@ -61,7 +61,7 @@ export const shareKeys = configKeys({
     defaultValue: 5,
     min: 2,
     max: 25,
-    doc: 'How often a share group delivers a record before it gives up.'
+    doc: 'The maximum number of times that a share group delivers a record.'
   }),
   'group.share.min.delivery.count.limit': intKey({
     defaultValue: 2,
@@ -79,7 +79,7 @@ export const shareKeys = configKeys({
     defaultValue: 2000,
     min: 100,
     max: 10_000,
-    doc: 'How many records of a partition the members of a share group can hold at the same time.'
+    doc: 'The maximum number of records per partition that the members of a share group can have locked at the same time.'
   }),
   'group.share.min.partition.max.record.locks': intKey({
     defaultValue: 100,
@@ -98,17 +98,17 @@ export const shareKeys = configKeys({
     min: 1,
     max: 200_000,
     own: true,
-    doc: 'How many records of a partition can wait in a share group: for their time, their key, another try, or the dead-letter topic. Later records are not delivered until there is room.'
+    doc: 'The maximum number of waiting records per partition in a share group. Records wait for their delivery time, for earlier records with the same key, for a retry, or for the dead-letter topic. At the limit, later records are not delivered.'
   }),
   'group.share.max.share.sessions': intKey({
     defaultValue: 2000,
     min: 1,
-    doc: 'How many members of share groups can fetch from this broker.'
+    doc: 'The maximum number of share group members that can fetch from this broker.'
   }),
   'errors.deadletterqueue.topic.name.prefix': stringKey({
     defaultValue: 'dlq.',
     dynamic: true,
-    doc: 'How the names of dead-letter topics must begin. Empty = any name.'
+    doc: 'The required prefix of dead-letter topic names. Empty = any name.'
   }),
   'errors.deadletterqueue.auto.create.topics.enable': booleanKey({
     defaultValue: false,
@@ -143,7 +143,7 @@ export const shareKeys = configKeys({
   'share.coordinator.snapshot.update.records.per.snapshot': intKey({
     defaultValue: 500,
     min: 0,
-    doc: 'After how many changes the whole state of a partition in a share group is written again.'
+    doc: 'How many updates are written between snapshots of the full state of a share partition.'
   }),
   'share.coordinator.write.timeout.ms': intKey({
     defaultValue: 5000,

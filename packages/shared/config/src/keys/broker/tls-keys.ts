@@ -6,19 +6,19 @@ export const tlsKeys = configKeys({
     defaultValue: 'none',
     allowed: ['required', 'requested', 'none'],
     scope: 'listener',
-    doc: 'Whether clients show a certificate. requested = only those that have one. Of a SASL_SSL listener, only listener.name.NAME.ssl.client.auth counts. Nodes always show one to each other.'
+    doc: 'Whether clients must present a certificate. With requested, the certificate is optional. For a SASL_SSL listener, only listener.name.NAME.ssl.client.auth applies. Nodes always present certificates to each other.'
   }),
   'ssl.principal.mapping.rules': stringKey({
     defaultValue: 'DEFAULT',
     scope: 'listener',
-    doc: 'How the name in a certificate becomes the name of the user: RULE:pattern/replacement/ with L or U behind it for lower or upper case. The first rule that matches the whole name counts. DEFAULT = the name as it is.'
+    doc: "Rules that map a certificate's distinguished name to a user name: RULE:pattern/replacement/, optionally followed by L or U for lower or upper case. The first rule that matches the entire name applies. DEFAULT leaves the name unchanged."
   }),
   'ssl.keystore.location': optional(
     stringKey({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The file with the private key of the listener and its certificates, in PEM, PKCS12 or JKS. It is read again when it changes.'
+      doc: "The file with the listener's private key and certificates, in PEM, PKCS12 or JKS format. It is reloaded when it changes."
     })
   ),
   'ssl.keystore.password': optional(
@@ -26,7 +26,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The password of a key store in PKCS12 or JKS.'
+      doc: 'The password of a PKCS12 or JKS key store.'
     })
   ),
   'ssl.key.password': optional(
@@ -34,7 +34,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The password of the private key, when it has one of its own.'
+      doc: 'The password of the private key, if it has its own.'
     })
   ),
   'ssl.keystore.key': optional(
@@ -42,7 +42,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The private key itself, in PEM, in place of ssl.keystore.location.'
+      doc: 'The private key in PEM format, as an alternative to ssl.keystore.location.'
     })
   ),
   'ssl.keystore.certificate.chain': optional(
@@ -50,7 +50,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The certificates of ssl.keystore.key, in PEM.'
+      doc: 'The certificate chain for ssl.keystore.key, in PEM format.'
     })
   ),
   'ssl.truststore.location': optional(
@@ -58,7 +58,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The file with the certificates that vouch for clients, in PEM, PKCS12 or JKS. It is read again when it changes.'
+      doc: 'The file with the trusted certificates for verifying clients, in PEM, PKCS12 or JKS format. It is reloaded when it changes.'
     })
   ),
   'ssl.truststore.password': optional(
@@ -66,7 +66,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The password of a trust store in PKCS12 or JKS.'
+      doc: 'The password of a PKCS12 or JKS trust store.'
     })
   ),
   'ssl.truststore.certificates': optional(
@@ -74,28 +74,28 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The certificates that vouch for clients, in PEM, in place of ssl.truststore.location.'
+      doc: 'The trusted certificates for verifying clients, in PEM format, as an alternative to ssl.truststore.location.'
     })
   ),
   'ssl.endpoint.identification.algorithm': stringKey({
     defaultValue: 'https',
     scope: 'listener',
-    doc: 'Whether a node accepts another one only when its certificate is for the host at which it was reached. Empty = no.'
+    doc: "Whether a node verifies that another node's certificate matches the host name it connected to. Empty = no verification."
   }),
   'gregor.nodes.allow.plaintext': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether a node whose port for other nodes is SSL also speaks in the clear with them. Only for the time in which a running cluster changes from PLAINTEXT to SSL: until then nothing protects that port.'
+    doc: 'Whether a node whose inter-node port uses SSL also allows plaintext connections to and from other nodes. Use it only while migrating a running cluster from PLAINTEXT to SSL, because the port is unprotected while it is set.'
   }),
   'ssl.enabled.protocols': listKey({
     defaultValue: ['TLSv1.2', 'TLSv1.3'],
     allowed: ['TLSv1.3', 'TLSv1.2', 'TLSv1.1', 'TLSv1'],
     scope: 'listener',
-    doc: 'The versions of TLS. TLSv1.1 and TLSv1 are never spoken, as with a present JDK.'
+    doc: 'The enabled TLS versions. TLSv1.1 and TLSv1 are never used, as in current JDKs.'
   }),
   'ssl.cipher.suites': listKey({
     defaultValue: [],
     scope: 'listener',
-    doc: 'The allowed cipher suites, by the names that Java uses. Empty = those of Node.'
+    doc: 'The allowed cipher suites, by their Java names. Empty = the Node.js defaults.'
   })
 })

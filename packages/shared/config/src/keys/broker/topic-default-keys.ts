@@ -4,7 +4,7 @@ import { booleanKey, configKeys, intKey, shortKey } from '../../config-key.ts'
 export const topicDefaultKeys = configKeys({
   'auto.create.topics.enable': booleanKey({
     defaultValue: true,
-    doc: 'Whether a topic is created when a client asks for it.'
+    doc: 'Whether a missing topic is created automatically when a client requests it.'
   }),
   'delete.topic.enable': booleanKey({
     defaultValue: true,
@@ -13,12 +13,12 @@ export const topicDefaultKeys = configKeys({
   'num.partitions': intKey({
     defaultValue: 1,
     min: 1,
-    doc: 'The number of partitions of a new topic, when the request does not name one.'
+    doc: 'The number of partitions of a new topic, if the request does not specify it.'
   }),
   'default.replication.factor': intKey({
     defaultValue: 1,
     min: 1,
-    doc: 'The number of replicas of a new topic, when the request does not name one.'
+    doc: 'The number of replicas of a new topic, if the request does not specify it.'
   }),
   'offsets.topic.num.partitions': intKey({
     defaultValue: 50,

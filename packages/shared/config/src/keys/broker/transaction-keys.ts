@@ -25,22 +25,22 @@ export const transactionKeys = configKeys({
   'transaction.partition.verification.enable': booleanKey({
     defaultValue: true,
     dynamic: true,
-    doc: 'Whether a leader asks the coordinator before it accepts the first batch of a transaction. This applies to clients that add partitions to transactions themselves.'
+    doc: 'Whether a leader verifies with the coordinator that the partition is part of the transaction before it accepts the first batch. This applies to clients that add partitions to transactions themselves.'
   }),
   'add.partitions.to.txn.retry.backoff.ms': intKey({
     defaultValue: 20,
     min: 1,
-    doc: 'How long a leader waits before it asks the coordinator again, while the previous transaction is still ending.'
+    doc: 'How long a leader waits before it retries the coordinator while the previous transaction is still completing.'
   }),
   'add.partitions.to.txn.retry.backoff.max.ms': intKey({
     defaultValue: 100,
     min: 0,
-    doc: 'How long a leader keeps asking the coordinator before it returns an error, which the client retries.'
+    doc: 'How long a leader keeps retrying the coordinator before it returns a retriable error to the client.'
   }),
   'transaction.state.log.load.buffer.size': intKey({
     defaultValue: 5_242_880,
     min: 1,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: transactions are loaded in parts that fit into the memory of the broker.'
+    doc: "Accepted for compatibility, without effect: transactions are loaded in chunks that fit in the broker's memory."
   })
 })

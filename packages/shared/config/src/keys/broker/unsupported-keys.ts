@@ -21,7 +21,7 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
   ...group('Gregor cannot load Java classes. Set quotas with kafka-configs.', [
     ['client.quota.callback.class', 'class', undefined]
   ]),
-  ...group('the throttled rates of replicas hold at every moment, not for the mean of several windows.', [
+  ...group('replication throttles are enforced continuously, not averaged over several windows.', [
     ['alter.log.dirs.replication.quota.window.num', 'int', 11],
     ['alter.log.dirs.replication.quota.window.size.seconds', 'int', 1],
     ['replication.quota.window.num', 'int', 11],
@@ -57,7 +57,7 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
       { dynamic: true, scope: 'listener' }
     ]
   ]),
-  ...group('config providers work in server.properties only, where the broker replaces their variables at the start.', [
+  ...group('config providers work only in server.properties, where the broker resolves their variables at startup.', [
     ['config.providers', 'list', [], { dynamic: true }]
   ]),
   ...group('two-phase commit is not supported yet.', [['transaction.two.phase.commit.enable', 'boolean', false]]),

@@ -28,6 +28,6 @@ async function check(): Promise<void> {
     if (!present.includes(name) || (await readFile(join(folder, name), 'utf8')) !== text) wrong.push(name)
   }
   if (wrong.length === 0) return
-  console.error(`src/messages is not what src/schema generates; run npm run generate: ${wrong.sort().join(', ')}`)
+  console.error(`src/messages is out of date with src/schema; run npm run generate: ${wrong.sort().join(', ')}`)
   process.exitCode = 1
 }
