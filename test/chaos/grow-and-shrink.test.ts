@@ -73,7 +73,7 @@ async function drain(id: number): Promise<void> {
 }
 
 /** The next broker dies only after this: with two of them away, neither the quorum nor min.insync.replicas would hold. */
-async function bringBack(id: number): Promise<void> {
+async function recoverTopic(id: number): Promise<void> {
   await cluster.start(id)
   await cluster.ready(60_000)
   const isInSync = async () => (await partitionsNow()).every(({ isrNodes }) => isrNodes.length >= 3)
@@ -108,14 +108,14 @@ async function growAndShrink(): Promise<number> {
   await drain(1)
   await killBroker(cluster, 2)
   await flows()
-  await bringBack(2)
+  await recoverTopic(2)
   await until('broker 1 has no replicas', hasNone(1), 60_000)
   await replaceVoter(1, 4)
 
   await drain(2)
   await killBroker(cluster, 4)
   await flows()
-  await bringBack(4)
+  await recoverTopic(4)
   await until('broker 2 has no replicas', hasNone(2), 60_000)
   await replaceVoter(2, 5)
 

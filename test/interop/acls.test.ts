@@ -26,7 +26,11 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   [`${acls} --list --principal User:alice`, 0, /^(?!.*operation=)/s],
   // What nobody may do but super users: the client of these commands is none.
   [`${acls} --add --allow-principal User:admin --operation All --cluster`, 0, /Adding ACLs for resource/],
-  [`${acls} --list`, 1, /ClusterAuthorizationException: User:ANONYMOUS does not have Describe permission on the cluster/],
+  [
+    `${acls} --list`,
+    1,
+    /ClusterAuthorizationException: User:ANONYMOUS does not have Describe permission on the cluster/
+  ],
   [`${topics} --create --topic orders-2`, 1, /User:ANONYMOUS does not have Create permission on topic orders-2/],
   [`${topics} --describe --topic orders`, 1, /does not exist/]
 ]

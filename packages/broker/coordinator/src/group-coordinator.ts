@@ -286,7 +286,7 @@ export class GroupCoordinator {
   async fetchOffsets(request: OffsetFetchRequest, version: number): Promise<OffsetFetchResponse> {
     const batched = version >= 8
     const groups = batched ? request.groups : [fromSingleGroup(request)]
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       groups.map((group) =>
         this.ask<OffsetFetchResponseGroup>(group.groupId, this.checkOffsetFetch(group.groupId, request.requireStable), {
           input: (requestId) => ({ type: 'offset-fetch', requestId, group, requireStable: request.requireStable }),
@@ -295,8 +295,8 @@ export class GroupCoordinator {
       )
     )
     return batched
-      ? { throttleTimeMs: 0, topics: [], errorCode: 0, groups: answers }
-      : toSingleGroup(answers[0]!, version)
+      ? { throttleTimeMs: 0, topics: [], errorCode: 0, groups: responses }
+      : toSingleGroup(responses[0]!, version)
   }
 
   /** DescribeGroups (key 15), v0-6. */

@@ -65,14 +65,16 @@ export class ShareGroupRequests {
   }
 
   /** DescribeShareGroupOffsets (key 90), v0-1, for one group. */
-  async describeOffsets(asked: DescribeShareGroupOffsetsRequestGroup): Promise<DescribeShareGroupOffsetsResponseGroup> {
-    const { groupId } = asked
+  async describeOffsets(
+    requested: DescribeShareGroupOffsetsRequestGroup
+  ): Promise<DescribeShareGroupOffsetsResponseGroup> {
+    const { groupId } = requested
     const found = await this.ask<Assignment | Refusal>(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'share-partitions', requestId, groupId }),
       failure: (refused) => refused
     })
     if ('errorCode' in found) return { groupId, topics: [], ...found }
-    return { groupId, topics: await describeShareOffsets(this.options, asked, found), ...SUCCESS }
+    return { groupId, topics: await describeShareOffsets(this.options, requested, found), ...SUCCESS }
   }
 
   /** AlterShareGroupOffsets (key 91), v0. */

@@ -17,7 +17,12 @@ import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
 import type { CoordinatorLog } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
-import { NEEDS_PRODUCER_ID, type NeedsProducerId, type ProducerAnswer, refusedProducer } from './transaction/answers.ts'
+import {
+  NEEDS_PRODUCER_ID,
+  type NeedsProducerId,
+  type ProducerResponse,
+  refusedProducer
+} from './transaction/responses.ts'
 import { describeFailure, idFilter } from './transaction/describe.ts'
 import type { ProducerClaim, TransactionInput } from './transaction/inputs.ts'
 import { measureTransactions, type TransactionRuntime } from './transaction/measure.ts'
@@ -150,14 +155,14 @@ export class TransactionCoordinator {
     timeoutMs,
     producerId,
     producerEpoch
-  }: InitTransactionalProducer): Promise<ProducerAnswer> {
+  }: InitTransactionalProducer): Promise<ProducerResponse> {
     const claimed = { producerId, producerEpoch }
     const refusal = checkTransactionalId(transactionalId) || checkExpected(claimed)
     if (refusal !== ErrorCode.NONE) return refusedProducer(refusal)
     const timeoutMsMax = this.options.settings['transaction.max.timeout.ms']
     if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) return refusedProducer(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
     const expected = producerId < 0 ? undefined : claimed
-    return this.askWithId(transactionalId, (requestId, freshProducerId) => ({
+    return this.submitWithId(transactionalId, (requestId, freshProducerId) => ({
       type: 'init',
       requestId,
       transactionalId,
@@ -187,8 +192,8 @@ export class TransactionCoordinator {
   }
 
   /** Commits or aborts a transaction. Resolves when the outcome is final. */
-  endTransaction(request: EndTransaction): Promise<ProducerAnswer> {
-    return this.askWithId(request.transactionalId, (requestId, freshProducerId) => ({
+  endTransaction(request: EndTransaction): Promise<ProducerResponse> {
+    return this.submitWithId(request.transactionalId, (requestId, freshProducerId) => ({
       type: 'end',
       requestId,
       freshProducerId,
@@ -212,17 +217,17 @@ export class TransactionCoordinator {
   /** ListTransactions (key 66), v0-2: the transactions of this broker. */
   async listTransactions(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
     const unknownStateFilters = request.stateFilters.filter((name) => stateOfName(name) === undefined)
-    const answer = (errorCode: number, transactionStates: ListedTransaction[] = []): ListTransactionsResponse => ({
+    const response = (errorCode: number, transactionStates: ListedTransaction[] = []): ListTransactionsResponse => ({
       throttleTimeMs: 0,
       errorCode,
       unknownStateFilters,
       transactionStates
     })
-    if (this.closed) return answer(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    if (this.closed) return response(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     const isLoading = !this.runtime.loadingPartitions().next().done || this.relocation.isLoading
-    if (isLoading) return answer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    if (isLoading) return response(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
     const matchesId = idFilter(request.transactionalIdPattern)
-    if (matchesId === undefined) return answer(ErrorCode.INVALID_REGULAR_EXPRESSION)
+    if (matchesId === undefined) return response(ErrorCode.INVALID_REGULAR_EXPRESSION)
     const lists = await Promise.all(
       Array.from(this.runtime.activePartitions(), (partition) =>
         this.runtime.submit<readonly ListedTransaction[]>(partition, {
@@ -231,19 +236,19 @@ export class TransactionCoordinator {
         })
       )
     )
-    return answer(ErrorCode.NONE, lists.flat())
+    return response(ErrorCode.NONE, lists.flat())
   }
 
   /** Passes a request to the core, and repeats it with a new producer id if the core needs one. Few requests do. */
-  private async askWithId(
+  private async submitWithId(
     transactionalId: string,
     input: (
-      requestId: Parameters<ShardRequest<TransactionInput, ProducerAnswer | NeedsProducerId>['input']>[0],
+      requestId: Parameters<ShardRequest<TransactionInput, ProducerResponse | NeedsProducerId>['input']>[0],
       freshProducerId: number | undefined
     ) => TransactionInput
-  ): Promise<ProducerAnswer> {
+  ): Promise<ProducerResponse> {
     const askOnce = (freshProducerId: number | undefined) =>
-      this.ask<ProducerAnswer | NeedsProducerId>(transactionalId, {
+      this.ask<ProducerResponse | NeedsProducerId>(transactionalId, {
         input: (requestId) => input(requestId, freshProducerId),
         failure: refusedProducer
       })

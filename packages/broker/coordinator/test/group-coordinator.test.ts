@@ -91,8 +91,8 @@ function askEverything(
 }
 
 /** Expects the same error code in all answers. */
-async function expectAlways(errorCode: ErrorCode, answers: readonly Promise<[string, number | undefined]>[]) {
-  const codes = await Promise.all(answers)
+async function expectAlways(errorCode: ErrorCode, responses: readonly Promise<[string, number | undefined]>[]) {
+  const codes = await Promise.all(responses)
   expect(codes).toEqual(codes.map(([name]) => [name, errorCode]))
 }
 

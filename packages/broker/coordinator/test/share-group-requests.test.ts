@@ -20,7 +20,7 @@ const lag: LagPorts = {
 const joining = { groupId: 'g', memberId: 'a', memberEpoch: 0, rackId: null, subscribedTopicNames: ['t'] }
 
 /** Lets the log and the share coordinators work until the answer is there. */
-async function answer<Response>(story: CoordinatorStory, promise: Promise<Response>): Promise<Response> {
+async function response<Response>(story: CoordinatorStory, promise: Promise<Response>): Promise<Response> {
   for (let turn = 0; turn < 5; turn++) {
     story.settle()
     await loaded()
@@ -39,7 +39,7 @@ async function leading(): Promise<CoordinatorStory> {
 /** A member reads the topic t. Its partitions begin at 8, 8, 50, nowhere yet, and at a coordinator that fails. */
 async function working(): Promise<CoordinatorStory> {
   const story = await leading()
-  await answer(story, story.coordinator.shareGroups.heartbeat(joining, client))
+  await response(story, story.coordinator.shareGroups.heartbeat(joining, client))
   for (const [partition, startOffset] of [8, 8, 50].entries()) {
     const state = { stateEpoch: 3, leaderEpoch: 4, startOffset, deliveryCompleteCount: 2 }
     story.shareStates.states.set(`g ${story.topics.byName('t')!.id} ${partition}`, state)
@@ -51,9 +51,9 @@ async function working(): Promise<CoordinatorStory> {
 async function offsets(
   story: CoordinatorStory,
   groupId: string,
-  asked: DescribeShareGroupOffsetsRequestTopic[] | null
+  requested: DescribeShareGroupOffsetsRequestTopic[] | null
 ) {
-  const { errorCode, topics } = await story.coordinator.shareGroups.describeOffsets({ groupId, topics: asked })
+  const { errorCode, topics } = await story.coordinator.shareGroups.describeOffsets({ groupId, topics: requested })
   expect(errorCode).toBe(ErrorCode.NONE)
   return topics.flatMap(({ topicName, partitions }) =>
     partitions.map((found) => [`${topicName}-${found.partitionIndex}`, found.startOffset, found.lag, found.errorCode])
@@ -72,11 +72,11 @@ test('the lag is the end less the start and what is done, and -1 where it is not
 
 test('unknown groups, topics and partitions have no offsets, which is no error', async () => {
   const story = await working()
-  const asked = [
+  const requested = [
     { topicName: 't', partitions: [9, 0] },
     { topicName: 'missing', partitions: [0] }
   ]
-  expect(await offsets(story, 'g', asked)).toEqual([
+  expect(await offsets(story, 'g', requested)).toEqual([
     ['t-9', -1, -1, 0],
     ['t-0', 8, 30, 0],
     ['missing-0', -1, -1, 0]
@@ -103,9 +103,9 @@ test('a newer state of an earlier group is found out and replaced', async () => 
   const story = await leading()
   const key = `g ${story.topics.byName('t')!.id} 0`
   story.shareStates.states.set(key, { stateEpoch: 900, leaderEpoch: 0, startOffset: 7, deliveryCompleteCount: 0 })
-  await answer(story, story.coordinator.shareGroups.heartbeat(joining, client))
+  await response(story, story.coordinator.shareGroups.heartbeat(joining, client))
   story.time.advance(250)
-  await answer(story, loaded())
+  await response(story, loaded())
   expect(story.shareStates.states.get(key)).toMatchObject({ startOffset: -1 })
 })
 

@@ -9,7 +9,7 @@ import { SteppedTime } from './support/stepped-time.ts'
 import { MemoryLog } from './support/memory-log.ts'
 
 const PARTITIONS = 3
-const nextTurn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
 /** A broker's transaction coordinator over a log in memory, in a cluster where broker 1 leads every partition. */
 class Coordination {
@@ -56,7 +56,7 @@ class Coordination {
 
   async lead(epoch = 1): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) this.coordinator.onLeadership(partition, true, epoch)
-    await nextTurn()
+    await yieldToEventLoop()
   }
 
   resign(epoch: number): void {
@@ -71,7 +71,7 @@ class Coordination {
         this.log.commit()
         this.time.advance(0)
       }
-      await nextTurn()
+      await yieldToEventLoop()
     }
   }
 
@@ -170,7 +170,7 @@ describe('a transaction coordinator', () => {
     await broker.lead()
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS })
     broker.log.releaseScans()
-    await nextTurn()
+    await yieldToEventLoop()
     broker.reachesController = false
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
     broker.reachesController = true

@@ -51,7 +51,7 @@ describe('transactional offsets in the log', () => {
   test('are batches of their producer, and markers are control batches, in order with the rest', async () => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
-    const answers = [
+    const responses = [
       story.coordinator.commitOffsets(plain(1), 9),
       story.coordinator.commitTransactionalOffsets(transactional(5), undefined),
       story.coordinator.commitTransactionalOffsets(transactional(6, 8), undefined),
@@ -59,7 +59,7 @@ describe('transactional offsets in the log', () => {
       story.coordinator.commitOffsets(plain(9), 9)
     ]
     story.settle()
-    expect((await Promise.all(answers))[3]).toBe(ErrorCode.NONE)
+    expect((await Promise.all(responses))[3]).toBe(ErrorCode.NONE)
     const batches = story.log.stored.get(partition)!
     const kinds = batches.map((batch) => {
       const attributes = attributesOf(batch)

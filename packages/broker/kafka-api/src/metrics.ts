@@ -23,7 +23,10 @@ export const brokerMetrics = defineMetrics({
     'total',
     'Milliseconds from receiving the complete request to sending the complete response: the sum of all stages.'
   ),
-  queueTime: requestTime('requestqueue', 'Milliseconds that a request waits for earlier requests on the same connection.'),
+  queueTime: requestTime(
+    'requestqueue',
+    'Milliseconds that a request waits for earlier requests on the same connection.'
+  ),
   localTime: requestTime('local', 'Milliseconds spent in the request handler.'),
   remoteTime: requestTime(
     'remote',

@@ -45,7 +45,7 @@ export interface AdminForwarder {
       readonly timeoutMs: number
       readonly from: ForwardedFrom
       /** The request is sent again: an earlier attempt may have taken effect, and the response is about the last one. */
-      readonly onSentAgain?: () => void
+      readonly onResent?: () => void
     }
   ): Promise<Response>
 }

@@ -48,8 +48,8 @@ test('a final refusal is not sent again', async () => {
 
 test('large changes are spread over several requests', async () => {
   const { keys } = await withKeys(5)
-  const questions = keys.map((key) => ({ api: WriteShareGroupStateApi, key, fields: { stateBatches: manyBatches } }))
-  expect(Array.from(perRequest(questions), ({ length }) => length)).toEqual([2, 2, 1])
+  const queries = keys.map((key) => ({ api: WriteShareGroupStateApi, key, fields: { stateBatches: manyBatches } }))
+  expect(Array.from(perRequest(queries), ({ length }) => length)).toEqual([2, 2, 1])
 })
 
 test('large states that have no room in a response get an error that is retried', async () => {

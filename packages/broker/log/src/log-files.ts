@@ -1,4 +1,4 @@
-import { asError, type Offset, passingCode } from '@gregor/base'
+import { asError, type Offset, transientErrorCode } from '@gregor/base'
 import { Mutex } from './concurrency.ts'
 import { CorruptLogError, LogUnusableError } from './errors.ts'
 import { logName, type LogServices, type LogState } from './log-state.ts'
@@ -39,7 +39,7 @@ export class LogFiles {
       try {
         await work()
       } catch (error) {
-        if (options.repeatable === true && passingCode(error) !== undefined) throw error
+        if (options.repeatable === true && transientErrorCode(error) !== undefined) throw error
         if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.folder, error)
         this.#fail(asError(error))
         if (options.rethrow === true) throw error

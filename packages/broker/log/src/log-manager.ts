@@ -1,4 +1,4 @@
-import { Gates, type PartitionIndex, type Shortage, type ShortageRetry, type TopicId } from '@gregor/base'
+import { KeyedSemaphore, type PartitionIndex, type Shortage, type ShortageRetry, type TopicId } from '@gregor/base'
 import { BackgroundWork } from './dirs/background-work.ts'
 import { isBetterCopy, isSameLog } from './dirs/log-copies.ts'
 import type { LogDir, LogDirContext, LogToOpen } from './dirs/log-dir.ts'
@@ -73,8 +73,8 @@ class FileLogManager implements LogManager {
   /** The folder name of each partition, in whatever log dir it is, open or not. */
   readonly #names = new Map<string, string>()
   readonly #opening = new Map<string, Promise<PartitionLog>>()
-  readonly #loads = new Gates<LogDir>(LOGS_AT_ONCE)
-  readonly #deletions = new Gates<LogDir>(LOGS_AT_ONCE)
+  readonly #loads = new KeyedSemaphore<LogDir>(LOGS_AT_ONCE)
+  readonly #deletions = new KeyedSemaphore<LogDir>(LOGS_AT_ONCE)
   readonly #placement = new Placement()
   readonly #moves: ReplicaMoves
   #closing: Promise<void> | undefined

@@ -383,8 +383,8 @@ describe('a log dir that is back', () => {
   ])('with %s in its place has nothing that nobody counts on', async (_, found) => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
-    await disk.removeFolder('/b')
-    for (const folder of found) await disk.makeFolder(folder)
+    await disk.removeDirectory('/b')
+    for (const folder of found) await disk.makeDirectory(folder)
     const lines: string[] = []
     const logs = await openLogs(disk, { folders, logger: recording(lines) })
     expect(lines).toEqual([expect.stringMatching(/^warn a log dir that was used is gone.*it was found empty once/)])

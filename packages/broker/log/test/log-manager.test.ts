@@ -39,7 +39,7 @@ describe('a log', () => {
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
     await logs.close({ brokerEpoch: 12 })
-    await disk.removeFolder('/data/orders-0')
+    await disk.removeDirectory('/data/orders-0')
 
     const errors: unknown[] = []
     const emptied = await openLogs(disk, { logger: { ...silentLogger, error: (fields) => errors.push(fields) } })
@@ -142,7 +142,7 @@ describe('a manager of log dirs', () => {
 
   test('removes the folder of a log without records that nobody opens any more, and no file', async () => {
     const disk = memoryFileSystem()
-    for (const name of ['orders-0', 'orders-1', 'orders-2']) await disk.makeFolder(`/data/${name}`)
+    for (const name of ['orders-0', 'orders-1', 'orders-2']) await disk.makeDirectory(`/data/${name}`)
     await disk.replaceFile('/data/orders-1/notes.txt', 'of an operator')
     const logs = await openLogs(disk)
     await logs.open(partition(2), smallLog)
@@ -218,7 +218,7 @@ describe('a manager of log dirs', () => {
     append(await logs.open(orders, smallLog), ['x'])
     await logs.close()
     await disk.rename('/data/orders-0', '/data/gone-0.abc-delete')
-    await disk.makeFolder('/data/orders-1')
+    await disk.makeDirectory('/data/orders-1')
     await disk.replaceFile('/data/orders-1/partition.metadata', `version: 0\ntopic_id: ${orders.topicId}`)
     const time = new ManualTime()
     const again = await openLogs(disk, { time })

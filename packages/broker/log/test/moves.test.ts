@@ -37,7 +37,7 @@ class Dirs {
     const dirs = new Dirs(disk)
     // A log dir that is found empty counts as lost.
     for (const folder of folders) {
-      await disk.makeFolder(folder)
+      await disk.makeDirectory(folder)
       await disk.replaceFile(`${folder}/meta.properties`, 'version=1')
     }
     dirs.logs = await openLogs(disk, { folders, time: dirs.time, ...options })
@@ -239,7 +239,7 @@ test('what is left of a move is removed when its log is gone, or belongs to a la
   for (const index of [0, 1]) await dirs.move(index, '/c')
   await dirs.logs.close()
   expect((await dirs.folders())['/c']).toHaveLength(2)
-  await dirs.disk.removeFolder('/a/orders-0')
+  await dirs.disk.removeDirectory('/a/orders-0')
   const again = await Dirs.open(dirs.disk)
   await again.pass(20)
   expect((await again.folders())['/c']).toEqual([expect.stringMatching(/^orders-1\..+-future$/)])

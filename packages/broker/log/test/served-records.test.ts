@@ -27,7 +27,7 @@ class Replica {
 
   async start(identity: typeof orders, config: LogConfig): Promise<this> {
     for (const folder of folders) {
-      await this.disk.makeFolder(folder)
+      await this.disk.makeDirectory(folder)
       await this.disk.replaceFile(`${folder}/meta.properties`, 'version=1')
     }
     const settings = { 'log.cleaner.backoff.ms': CHECK_MS, 'log.journal.partitions.min': 1 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Logger, type PassingCode, PartitionIndex, silentLogger } from '@gregor/base'
+import { type Logger, type TransientErrorCode, PartitionIndex, silentLogger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   type LogConfig,
@@ -65,7 +65,7 @@ async function workload(logs: LogManager, time: ManualTime): Promise<string[]> {
 }
 
 describe('something that is short for a moment', () => {
-  const codes: readonly PassingCode[] = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR']
+  const codes: readonly TransientErrorCode[] = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR']
 
   test.each(codes)('(%s) ends no work on files: whatever fails is done again', async (code) => {
     const time = new ManualTime()

@@ -1,4 +1,4 @@
-import type { Clock, Gates, Logger, Scheduler } from '@gregor/base'
+import type { Clock, KeyedSemaphore, Logger, Scheduler } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { FailureDetector } from '@gregor/rpc'
 import type { ReplicationConfig, ReplicationLimits } from './config.ts'
@@ -33,7 +33,7 @@ export interface ReplicationContext {
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
   /** Lets this broker read one large batch at a time from the files of a log dir for its followers. */
-  readonly largeReads: Gates<string>
+  readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }
 

@@ -1,4 +1,4 @@
-import { type BrokerId, type Clock, type Scheduler, type Timer, untilBeat } from '@gregor/base'
+import { type BrokerId, type Clock, type Scheduler, type Timer, untilNextTick } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 
 export interface LivenessOptions {
@@ -51,7 +51,7 @@ export class Liveness {
 
   #arm(): Timer {
     const { clock, scheduler, heartbeatMs } = this.#options
-    return scheduler.after(untilBeat(clock, heartbeatMs), () => this.#tick())
+    return scheduler.after(untilNextTick(clock, heartbeatMs), () => this.#tick())
   }
 
   #tick(): void {

@@ -1,8 +1,8 @@
 import {
   type BrokerId,
   type Clock,
-  Gate,
-  Gates,
+  Semaphore,
+  KeyedSemaphore,
   type Logger,
   type Metrics,
   type PartitionIndex,
@@ -159,7 +159,7 @@ export class ReplicaManager implements Replicas {
     this.activeProducers = queries.activeProducers
     this.transactionOf = queries.transactionOf
     this.deleteRecords = new RecordDeleter({ context, partitions, timeouts: timeouts.deleteRecords }).deleteRecords
-    this.#scanTurns = { scans: new Gate(1), scheduler }
+    this.#scanTurns = { scans: new Semaphore(1), scheduler }
     const partitionSeriesMax = context.config['metrics.partitions.max']
     const { image, throttles } = context
     keepGauges(options.metrics, { partitions, image, leaderStreams, throttles, timeouts, partitionSeriesMax })
@@ -265,7 +265,7 @@ function contextOf(options: ReplicaManagerOptions): ReplicationContext {
     connectedBrokers: { ...brokers, isActive: (broker) => contacts.has(broker) && brokers.isActive(broker) },
     contacts,
     controller: options.controller,
-    largeReads: new Gates(1),
+    largeReads: new KeyedSemaphore(1),
     throttles: new ReplicationThrottles(clock, scheduler, config)
   }
 }

@@ -8,5 +8,5 @@ export {
   acknowledge as shareAcknowledge,
   type AcknowledgeRequest,
   fetch as shareFetch,
-  type PartitionAnswer
+  type PartitionResponse
 } from './share-requests.ts'

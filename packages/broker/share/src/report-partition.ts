@@ -39,7 +39,7 @@ export function reportPartition(
     startOffset,
     readyOffset: Math.min(window.available.first?.firstOffset ?? position.offset, endOffset),
     counts: { ...counts, acquired: counts.acquired + saving },
-    stall: stallOf(state, partition.lacksMemory) ?? (waitsForTransaction ? 'open-transaction' : undefined),
+    stall: stallOf(state, partition.isLowOnMemory) ?? (waitsForTransaction ? 'open-transaction' : undefined),
     record: reportRecord(state, offset ?? startOffset, { now, logEndOffset: log.logEndOffset, problem })
   }
 }

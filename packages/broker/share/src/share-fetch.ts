@@ -1,4 +1,4 @@
-import { type Clock, nextTurn, type Scheduler } from '@gregor/base'
+import { type Clock, yieldToEventLoop, type Scheduler } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { FetchRoom } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
@@ -160,7 +160,7 @@ export class ShareFetch implements Waiter {
       if (offset <= delivered.lastOffset) break
       const before = delivery.records
       const maxBytes = Math.max(1, limits.maxBytes - this.#bytes)
-      const room = limits.room && roomAfter(limits.room, this.#bytes)
+      const room = limits.room && capacityAfter(limits.room, this.#bytes)
       session.holding.add(partition)
       const taken = await partition.take(offset, {
         delivery,
@@ -185,7 +185,7 @@ export class ShareFetch implements Waiter {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
     if (this.#isGone || this.#hasClosed() || (this.#hasMore() && this.#hasMinBytes())) {
-      return nextTurn({ scheduler })
+      return yieldToEventLoop({ scheduler })
     }
     return new Promise((resolve) => {
       const end = (): void => {
@@ -225,7 +225,7 @@ export class ShareFetch implements Waiter {
 }
 
 /** The memory for one more read of a response that has `bytes`. Records that are acquired do not wait for memory for others. */
-function roomAfter(room: FetchRoom, bytes: number): FetchRoom {
+function capacityAfter(room: FetchRoom, bytes: number): FetchRoom {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),
     wait: (atLeastBytes, wantedBytes, granted) =>

@@ -1,4 +1,4 @@
-import { err, type LeaderEpoch, nextTurn, ok, type Result, type Timer } from '@gregor/base'
+import { err, type LeaderEpoch, yieldToEventLoop, ok, type Result, type Timer } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
 import type { FetchRoom, LedLog, LogWatcher } from '@gregor/replication'
@@ -10,7 +10,7 @@ import { type GroupRules, ordersByKey, readsCommitted } from './core/rules.ts'
 import { notHeld, ShareState } from './core/share-state.ts'
 import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts'
 import type { QueueMeters } from './metrics/queue-meters.ts'
-import { Pauses } from './pauses.ts'
+import { Backoff } from './backoff.ts'
 import type { SharePorts } from './ports.ts'
 import { readLog } from './read-log.ts'
 import type { Holder } from './reports.ts'
@@ -33,7 +33,7 @@ export interface SharePartitionOptions {
 }
 
 /** What a fetch may take of one partition. */
-export interface Taking {
+export interface TakeOptions {
   readonly delivery: Delivery
   readonly delivered: Delivered
   readonly maxBytes: number
@@ -82,7 +82,7 @@ export class SharePartition implements LogWatcher {
   /** Defined once it is closed, with what fetches are told. */
   closed: { readonly refusal: Refusal | undefined } | undefined
   readonly #options: SharePartitionOptions
-  readonly #pauses: Pauses
+  readonly #backoffs: Backoff
   #sessions = 0
   /** Sessions that have joined since the coordinator last confirmed the state. */
   #unconfirmed = 0
@@ -101,8 +101,8 @@ export class SharePartition implements LogWatcher {
     this.topic = topic
     this.log = log
     this.meters = meters
-    const pauses = new Pauses(ports.scheduler)
-    this.#pauses = pauses
+    const backoffs = new Backoff(ports.scheduler)
+    this.#backoffs = backoffs
     const onChange = (): void => this.#changed()
     const onFenced = (fencing: Fencing): void => this.close(FETCH_REFUSALS[fencing])
     this.persister = new StatePersister({
@@ -110,11 +110,11 @@ export class SharePartition implements LogWatcher {
       key,
       leaderEpoch: log.leaderEpoch,
       log,
-      pauses,
+      backoffs,
       onSaved: onChange,
       onFenced
     })
-    this.deadLetters = new DeadLetterWriter({ ports, key, topic, meters, pauses, onArchived: onChange })
+    this.deadLetters = new DeadLetterWriter({ ports, key, topic, meters, backoffs, onArchived: onChange })
     log.watch(this)
     void this.#load()
   }
@@ -131,7 +131,7 @@ export class SharePartition implements LogWatcher {
     return this.log.readableEnd(readsCommitted(this.#options.rules()))
   }
 
-  get lacksMemory(): boolean {
+  get isLowOnMemory(): boolean {
     return this.#options.memory.isShort
   }
 
@@ -142,7 +142,7 @@ export class SharePartition implements LogWatcher {
   /** Where a fetch would read; undefined = it would get nothing now. */
   get fetchOffset(): number | undefined {
     if (!this.isLoaded || this.closed !== undefined || this.#isReading) return undefined
-    return fetchOffsetOf(this.state!, this.endOffset, this.lacksMemory)
+    return fetchOffsetOf(this.state!, this.endOffset, this.isLowOnMemory)
   }
 
   // --- sessions
@@ -186,7 +186,7 @@ export class SharePartition implements LogWatcher {
   }
 
   /** Reads at `fetchOffset`, and acquires what it finds. Resolves with whether another read could bring more. */
-  async take(fetchOffset: number, taking: Taking): Promise<Result<boolean, Refusal>> {
+  async take(fetchOffset: number, taking: TakeOptions): Promise<Result<boolean, Refusal>> {
     const { ports } = this.#options
     const { delivery, delivered, room, waitsForTier } = taking
     const state = this.state!
@@ -213,7 +213,7 @@ export class SharePartition implements LogWatcher {
       return ok(false)
     const before = delivery.records
     const read = { fetchOffset, records, aborted }
-    deliver(state, read, { delivery, delivered, now, lacksMemory: this.lacksMemory })
+    deliver(state, read, { delivery, delivered, now, isLowOnMemory: this.isLowOnMemory })
     this.#bytesPerRecord = batchBytesOf(records) / Math.max(1, recordCountOf(records))
     if (delivery.records > before && ordersByKey(state.rules)) delivered.saved = this.#saveDelivery(state)
     this.#changed()
@@ -274,7 +274,7 @@ export class SharePartition implements LogWatcher {
     this.log.unwatch(this)
     this.persister.close(refusal ?? notLeader("The group's offsets were changed"))
     this.deadLetters.close()
-    this.#pauses.close()
+    this.#backoffs.close()
     this.#timer?.timer.cancel()
     this.#idleTimer?.cancel()
     this.#options.memory.change(-this.#ranges)
@@ -315,26 +315,26 @@ export class SharePartition implements LogWatcher {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
     let failures = 0
-    while (state.mayInheritLocks(nowOf(clock)) && stallOf(state, this.lacksMemory) === undefined) {
+    while (state.mayInheritLocks(nowOf(clock)) && stallOf(state, this.isLowOnMemory) === undefined) {
       const fetchOffset = state.position.offset
       const wanted = { fetchOffset, maxBytes: READ_BYTES.max, readCommitted: readsCommitted(state.rules) }
       const { records, aborted } = await readLog(replicas, this.key, wanted)
       this.advance(nowOf(clock))
       if (this.closed !== undefined) return
-      admitRead(state, { fetchOffset, records, aborted }, { now: nowOf(clock), lacksMemory: this.lacksMemory })
+      admitRead(state, { fetchOffset, records, aborted }, { now: nowOf(clock), isLowOnMemory: this.isLowOnMemory })
       this.#changed()
       // A new leader does not know at once what is committed.
-      if (state.position.offset > fetchOffset) await nextTurn(this.#options.ports)
-      else if (!(await this.#pauses.after(++failures))) return
+      if (state.position.offset > fetchOffset) await yieldToEventLoop(this.#options.ports)
+      else if (!(await this.#backoffs.after(++failures))) return
     }
     this.#isInheriting = false
   }
 
   async #confirm(): Promise<void> {
     while (this.#unconfirmed > 0) {
-      const asked = this.#unconfirmed
+      const requested = this.#unconfirmed
       if (!(await this.persister.confirm())) return
-      this.#unconfirmed -= asked
+      this.#unconfirmed -= requested
     }
     this.#wakeAll()
   }

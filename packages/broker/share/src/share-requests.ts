@@ -28,7 +28,7 @@ export interface FetchRequest extends AcknowledgeRequest {
   readonly limits: FetchLimits
 }
 
-export interface PartitionAnswer extends TopicPartition {
+export interface PartitionResponse extends TopicPartition {
   acknowledgeRefusal?: Refusal | undefined
   fetchRefusal?: Refusal
   /** The epoch in which this broker began to serve the group. */
@@ -39,7 +39,10 @@ export interface PartitionAnswer extends TopicPartition {
 }
 
 /** A refusal concerns the whole request. */
-export type ShareAnswer = Result<{ readonly partitions: readonly PartitionAnswer[]; readonly lockMs: number }, Refusal>
+export type ShareResponse = Result<
+  { readonly partitions: readonly PartitionResponse[]; readonly lockMs: number },
+  Refusal
+>
 
 /** As in Kafka: a uuid with dashes fits. */
 const MEMBER_ID_LENGTH_MAX = 36
@@ -47,19 +50,19 @@ const MEMBER_ID_LENGTH_MAX = 36
 const UNKNOWN_PARTITIONS_MAX = 1000
 
 /** Serves ShareAcknowledge. */
-export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareAnswer> {
+export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareResponse> {
   const session =
     request.epoch === SessionEpoch.initial
       ? err(checkMember(manager, request) ?? cannotOpen)
       : continueSession(manager, request)
   if (!session.ok) return session
-  const answers = new Answers(manager, request.groupId)
-  await acknowledgeAll(manager, session.value, request, answers)
-  return answers.done()
+  const responses = new Responses(manager, request.groupId)
+  await acknowledgeAll(manager, session.value, request, responses)
+  return responses.done()
 }
 
 /** Serves ShareFetch. The acknowledgements come first: what they free can be part of the same response. */
-export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareAnswer> {
+export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareResponse> {
   const { epoch, limits } = request
   const found = epoch === SessionEpoch.initial ? openSession(manager, request) : continueSession(manager, request)
   if (!found.ok) {
@@ -70,11 +73,11 @@ export async function fetch(manager: SharePartitionManager, request: FetchReques
   const session = found.value
   const refusal = updateSession(manager, session, request)
   if (refusal !== undefined) return err(refusal)
-  const answers = new Answers(manager, request.groupId)
-  await acknowledgeAll(manager, session, request, answers)
+  const responses = new Responses(manager, request.groupId)
+  await acknowledgeAll(manager, session, request, responses)
   if (epoch !== SessionEpoch.final && !request.isRenewAck && limits.maxRecords > 0)
-    await fetchAll(manager, session, request, answers)
-  return answers.done()
+    await fetchAll(manager, session, request, responses)
+  return responses.done()
 }
 
 const cannotOpen: Refusal = {
@@ -129,14 +132,14 @@ async function acknowledgeAll(
   manager: SharePartitionManager,
   session: ShareSession,
   request: AcknowledgeRequest,
-  answers: Answers
+  responses: Responses
 ): Promise<void> {
   const saves = request.partitions
     .filter(({ acknowledgementBatches }) => acknowledgementBatches.length > 0)
     .map(async (requested) => {
-      const answer = answers.of(requested)
+      const response = responses.of(requested)
       const refusal = request.refusalOf(requested) ?? (await acknowledgeOne(manager, session, request, requested))
-      answer.acknowledgeRefusal ??= refusal
+      response.acknowledgeRefusal ??= refusal
     })
   if (request.epoch === SessionEpoch.final) manager.sessions.close(session)
   await Promise.all(saves)
@@ -175,12 +178,12 @@ async function fetchAll(
   manager: SharePartitionManager,
   session: ShareSession,
   request: FetchRequest,
-  answers: Answers
+  responses: Responses
 ): Promise<void> {
   let { limits } = request
   const entries = [...session.partitions.values()].filter((entry) => {
     const refusal = request.refusalOf(entry)
-    if (refusal !== undefined) answers.of(entry).fetchRefusal = refusal
+    if (refusal !== undefined) responses.of(entry).fetchRefusal = refusal
     return refusal === undefined
   })
   // An error is told at once.
@@ -196,11 +199,11 @@ async function fetchAll(
     open,
     onGone: request.onGone
   }).run()
-  for (const [entry, refusal] of refused) answers.of(entry).fetchRefusal = refusal
+  for (const [entry, refusal] of refused) responses.of(entry).fetchRefusal = refusal
   for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
-    const answer = Object.assign(answers.of(key), { batches, acquired, leaderEpoch })
+    const response = Object.assign(responses.of(key), { batches, acquired, leaderEpoch })
     // The next fetch meets the error again, and clients drop the records of a partition that has one.
-    delete answer.fetchRefusal
+    delete response.fetchRefusal
   }
 }
 
@@ -220,28 +223,28 @@ function waitOut(
 }
 
 /** What a response says about its partitions. It leaves out those with nothing to say. */
-class Answers {
+class Responses {
   readonly #manager: SharePartitionManager
   readonly #groupId: string
-  readonly #answers = new Map<string, PartitionAnswer>()
+  readonly #responses = new Map<string, PartitionResponse>()
 
   constructor(manager: SharePartitionManager, groupId: string) {
     this.#manager = manager
     this.#groupId = groupId
   }
 
-  of({ topicId, partition }: TopicPartition): PartitionAnswer {
+  of({ topicId, partition }: TopicPartition): PartitionResponse {
     const name = nameOf({ topicId, partition })
-    const known = this.#answers.get(name)
+    const known = this.#responses.get(name)
     if (known !== undefined) return known
     const leaderEpoch = this.#manager.find({ groupId: this.#groupId, topicId, partition })?.leaderEpoch
-    const answer = { topicId, partition, leaderEpoch }
-    this.#answers.set(name, answer)
-    return answer
+    const response = { topicId, partition, leaderEpoch }
+    this.#responses.set(name, response)
+    return response
   }
 
-  done(): ShareAnswer {
+  done(): ShareResponse {
     const lockMs = this.#manager.rulesOf(this.#groupId).config['share.record.lock.duration.ms']
-    return ok({ partitions: [...this.#answers.values()], lockMs })
+    return ok({ partitions: [...this.#responses.values()], lockMs })
   }
 }

@@ -14,7 +14,7 @@ import { nowOf } from './core/now.ts'
 import { resetTimestamp } from './core/offset-reset.ts'
 import { type GroupRules, readsCommitted } from './core/rules.ts'
 import type { ShareState } from './core/share-state.ts'
-import type { Pauses } from './pauses.ts'
+import type { Backoff } from './backoff.ts'
 import type { SharePorts } from './ports.ts'
 
 /** Why this leader must not use the state any more. */
@@ -32,7 +32,7 @@ export interface StatePersisterOptions {
   readonly key: SharePartitionKey
   readonly leaderEpoch: LeaderEpoch
   readonly log: Pick<LedLog, 'divergedAt'>
-  readonly pauses: Pauses
+  readonly backoffs: Backoff
   readonly onSaved: () => void
   readonly onFenced: (fencing: Fencing) => void
 }
@@ -63,8 +63,8 @@ export class StatePersister {
   async load(rules: () => GroupRules): Promise<{ saved: SavedState; startOffset: number } | undefined> {
     const { ports, key, leaderEpoch } = this.#options
     // The read replaces the epoch of the previous leader.
-    const previous = await this.#insist(() => ports.shareStates.readSummary(key))
-    const read = previous && (await this.#insist(() => ports.shareStates.read(key, leaderEpoch)))
+    const previous = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
+    const read = previous && (await this.#retryUntilDone(() => ports.shareStates.read(key, leaderEpoch)))
     if (previous === undefined || read === undefined) return undefined
     this.#stateEpoch = read.stateEpoch
     const saved = await this.#withoutLostRecords(read, previous)
@@ -76,7 +76,7 @@ export class StatePersister {
   /** Nobody tells a leader that offsets were altered or deleted. Resolves with whether the state is still that which it has read. */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
-    const summary = await this.#insist(() => ports.shareStates.readSummary(key))
+    const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
     if (summary === undefined) return false
     if (summary.stateEpoch === this.#stateEpoch && summary.leaderEpoch === leaderEpoch) return true
     onFenced(summary.leaderEpoch > leaderEpoch ? 'other-leader' : 'state-replaced')
@@ -99,7 +99,7 @@ export class StatePersister {
   /** A write that is under way is still answered by its outcome. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
-    for (const answer of this.#waiting.splice(0)) answer(refusal)
+    for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
   /** New records get the offsets of lost ones, and must not count as done. Undefined = it is closed or fenced. */
@@ -116,13 +116,13 @@ export class StatePersister {
     const { stateEpoch } = saved
     const kept = progressBefore(saved, fromOffset)
     const change = { ...kept, stateEpoch, leaderEpoch, deliveryCompleteCount: REPLACES_STATE }
-    const outcome = await this.#insist(() => ports.shareStates.write(key, change))
+    const outcome = await this.#retryUntilDone(() => ports.shareStates.write(key, change))
     return outcome && { ...outcome, ...kept, stateEpoch }
   }
 
   async #saveAll(state: ShareState): Promise<void> {
     this.#isSaving = true
-    while (this.#closedBy === undefined && state.needsSave) await this.#insist(() => this.#write(state))
+    while (this.#closedBy === undefined && state.needsSave) await this.#retryUntilDone(() => this.#write(state))
     this.#isSaving = false
   }
 
@@ -131,7 +131,7 @@ export class StatePersister {
     const waiting = this.#waiting.splice(0)
     const save = state.beginSave()
     const outcome = await ports.shareStates.write(key, { ...save.state, stateEpoch: this.#stateEpoch, leaderEpoch })
-    for (const answer of waiting) answer(refusalOf(outcome))
+    for (const response of waiting) response(refusalOf(outcome))
     if (outcome.errorCode !== ErrorCode.NONE) state.notSaved(save)
     else if (this.#closedBy === undefined) {
       state.saved(save, nowOf(ports.clock))
@@ -141,7 +141,7 @@ export class StatePersister {
   }
 
   async #chooseStart(rules: GroupRules): Promise<number | undefined> {
-    const { ports, key, pauses } = this.#options
+    const { ports, key, backoffs } = this.#options
     let timestamp = resetTimestamp(rules.config['share.auto.offset.reset'], ports.clock.wallMs())
     for (let failures = 1; ; failures++) {
       const entry = { topicId: key.topicId, partition: key.partition, timestamp, currentLeaderEpoch: NO_EPOCH }
@@ -149,13 +149,13 @@ export class StatePersister {
       if (errorCode === ErrorCode.NONE && offset >= 0) return offset
       // No record is that new.
       if (errorCode === ErrorCode.NONE) timestamp = OffsetSpec.latest
-      else if (!(await pauses.after(failures))) return undefined
+      else if (!(await backoffs.after(failures))) return undefined
     }
   }
 
   /** Undefined = it is closed or fenced. */
-  async #insist<Outcome extends StateOutcome>(call: () => Promise<Outcome>): Promise<Outcome | undefined> {
-    const { ports, key, pauses, onFenced } = this.#options
+  async #retryUntilDone<Outcome extends StateOutcome>(call: () => Promise<Outcome>): Promise<Outcome | undefined> {
+    const { ports, key, backoffs, onFenced } = this.#options
     for (let failures = 1; ; failures++) {
       const outcome = await call()
       if (this.#closedBy !== undefined) return undefined
@@ -168,7 +168,7 @@ export class StatePersister {
       if (this.problem === undefined) return outcome
       if (failures === 1)
         ports.logger.warn({ ...key }, `a share group is waiting for its share coordinator: ${this.problem}`)
-      if (!(await pauses.after(failures))) return undefined
+      if (!(await backoffs.after(failures))) return undefined
     }
   }
 }

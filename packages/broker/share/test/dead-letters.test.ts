@@ -213,7 +213,9 @@ test('a record that is due after its retention becomes a dead letter with a copy
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
   await leader.pass(1)
-  expect(messagesOf(leader)).toEqual(['0 job: Offset is scheduled for delivery after the retention period of its topic.'])
+  expect(messagesOf(leader)).toEqual([
+    '0 job: Offset is scheduled for delivery after the retention period of its topic.'
+  ])
   expect(await leader.worker('b').take()).toBe('1')
 })
 
@@ -229,7 +231,9 @@ test('a longer retention saves such a record, and a shorter one gives up those t
   await leader.pass(8 * dayMs)
   expect(leader.letters).toEqual([])
   await retain(1)
-  expect(messagesOf(leader)).toEqual(['0 job: Offset is scheduled for delivery after the retention period of its topic.'])
+  expect(messagesOf(leader)).toEqual([
+    '0 job: Offset is scheduled for delivery after the retention period of its topic.'
+  ])
 })
 
 test('all records that are deleted before they are done are counted, and scheduled ones get a letter', async () => {

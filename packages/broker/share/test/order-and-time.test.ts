@@ -156,27 +156,30 @@ describe('backoff', () => {
     ['fixed', [2000, 2000, 2000, 2000]],
     ['linear', [2000, 4000, 6000, 8000]],
     ['exponential', [2000, 4000, 8000, 10_000]]
-  ])('share.release.backoff.mode, share.release.backoff.ms, share.release.backoff.max.ms: %s', async (mode, pauses) => {
-    const configs = {
-      'share.release.backoff.mode': mode,
-      'share.release.backoff.ms': 2000,
-      'share.release.backoff.max.ms': 10_000
+  ])(
+    'share.release.backoff.mode, share.release.backoff.ms, share.release.backoff.max.ms: %s',
+    async (mode, backoffs) => {
+      const configs = {
+        'share.release.backoff.mode': mode,
+        'share.release.backoff.ms': 2000,
+        'share.release.backoff.max.ms': 10_000
+      }
+      const leader = new Leader({ configs })
+      leader.produce(1)
+      const worker = leader.worker()
+      let taken = await worker.take()
+      for (const [index, pauseMs] of backoffs.entries()) {
+        // A lock that runs out counts like a release.
+        await (index === 1 ? leader.pass(30_000) : worker.settle('release', taken))
+        expect(leader.metric('kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount workers jobs')).toBe(1)
+        await leader.pass(pauseMs * 0.8 - 1)
+        expect(await worker.take()).toBe('')
+        await leader.pass(Math.min(pauseMs * 1.2, 10_000) - pauseMs * 0.8 + 1)
+        taken = await worker.take()
+        expect(taken).toBe(`0#${index + 2}`)
+      }
     }
-    const leader = new Leader({ configs })
-    leader.produce(1)
-    const worker = leader.worker()
-    let taken = await worker.take()
-    for (const [index, pauseMs] of pauses.entries()) {
-      // A lock that runs out counts like a release.
-      await (index === 1 ? leader.pass(30_000) : worker.settle('release', taken))
-      expect(leader.metric('kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount workers jobs')).toBe(1)
-      await leader.pass(pauseMs * 0.8 - 1)
-      expect(await worker.take()).toBe('')
-      await leader.pass(Math.min(pauseMs * 1.2, 10_000) - pauseMs * 0.8 + 1)
-      taken = await worker.take()
-      expect(taken).toBe(`0#${index + 2}`)
-    }
-  })
+  )
 
   test('records that fail together come back at different times', async () => {
     const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })

@@ -83,15 +83,15 @@ test('group.share.max.share.sessions: one more member is refused when its wait i
   const leader = new Leader({ settings: { 'group.share.max.share.sessions': 1 } })
   await leader.worker('a').take()
   expect(await leader.worker('a').fetch()).toMatchObject({ ok: true })
-  let answer: unknown
+  let response: unknown
   void leader
     .worker('b')
     .fetch({ waitMs: 500 })
-    .then((refused) => (answer = refused))
+    .then((refused) => (response = refused))
   await leader.pass(499)
-  expect(answer).toBeUndefined()
+  expect(response).toBeUndefined()
   await leader.pass(1)
-  expect(answer).toMatchObject(refusedWith(ErrorCode.SHARE_SESSION_LIMIT_REACHED))
+  expect(response).toMatchObject(refusedWith(ErrorCode.SHARE_SESSION_LIMIT_REACHED))
 })
 
 test('a session cannot collect partitions that do not exist', async () => {

@@ -80,7 +80,7 @@ export async function listAll(bucket: Pick<Bucket, 'list'>, prefix: string): Pro
 }
 
 /** Undefined = there is no such object. */
-export async function getIfThere(bucket: Pick<Bucket, 'get'>, key: string): Promise<Buffer | undefined> {
+export async function getIfExists(bucket: Pick<Bucket, 'get'>, key: string): Promise<Buffer | undefined> {
   try {
     return await bucket.get(key)
   } catch (error) {

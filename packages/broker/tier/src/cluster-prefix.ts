@@ -1,12 +1,12 @@
 import type { Clock } from '@gregor/base'
 import { type Bucket, BucketError } from './bucket.ts'
-import { type BucketPlace, claimPrefix, folderOf, type Marker, readMarker, writeMarker } from './marker.ts'
+import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
 /** The marker is read again after this time, so a cluster that was taken for lost and comes back soon stops deleting. */
-const MARKER_HOLDS_MS = 60_000
+const MARKER_TTL_MS = 60_000
 
-export interface ClusterPrefixOptions extends BucketPlace {
+export interface ClusterPrefixOptions extends BucketLocation {
   readonly clock: Clock
   /** Undefined until the cluster has one. */
   readonly clusterId: () => string | undefined
@@ -22,7 +22,7 @@ export class ClusterPrefix {
 
   constructor(options: ClusterPrefixOptions) {
     this.#options = options
-    this.bucket = rootedBucket(options.bucket, async () => this.#folder(await this.claim()))
+    this.bucket = rootedBucket(options.bucket, async () => this.#directory(await this.claim()))
   }
 
   /** Takes the prefix if it is nobody's, and resolves with the root. Rejects while the bucket fails, or the prefix is another cluster's. */
@@ -36,7 +36,7 @@ export class ClusterPrefix {
   /** The marker and the objects of whichever cluster owns the prefix. Undefined = none does. */
   async look(): Promise<{ readonly marker: Marker; readonly bucket: Bucket } | undefined> {
     const marker = await readMarker(this.#options)
-    return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#folder(marker.root)) }
+    return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#directory(marker.root)) }
   }
 
   /** Makes this cluster the owner. The objects stay where they are, and are its own from now on. */
@@ -52,10 +52,10 @@ export class ClusterPrefix {
   async #claim(): Promise<string> {
     const { clock, prefix } = this.#options
     const clusterId = this.#clusterId()
-    const untilMs = clock.monotonicMs() + MARKER_HOLDS_MS
+    const untilMs = clock.monotonicMs() + MARKER_TTL_MS
     const { owner, root } = await claimPrefix(this.#options, { owner: clusterId, root: this.#known?.root ?? clusterId })
     if (owner !== clusterId) {
-      const what = folderOf(prefix) === '' ? 'the bucket' : `the bucket prefix ${folderOf(prefix)}`
+      const what = directoryOf(prefix) === '' ? 'the bucket' : `the bucket prefix ${directoryOf(prefix)}`
       throw new BucketError(
         'forbidden',
         `${what} belongs to cluster ${owner}, but this is cluster ${clusterId}. ` +
@@ -68,11 +68,12 @@ export class ClusterPrefix {
 
   #clusterId(): string {
     const id = this.#options.clusterId()
-    if (id === undefined) throw new BucketError('unavailable', 'the cluster has no id yet: it is waiting for its quorum')
+    if (id === undefined)
+      throw new BucketError('unavailable', 'the cluster has no id yet: it is waiting for its quorum')
     return id
   }
 
-  #folder(root: string): string {
-    return `${folderOf(this.#options.prefix)}${root}/`
+  #directory(root: string): string {
+    return `${directoryOf(this.#options.prefix)}${root}/`
   }
 }

@@ -1,7 +1,7 @@
 import { Offset } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
-import { bodyOf, BucketError, getIfThere } from './bucket.ts'
+import { bodyOf, BucketError, getIfExists } from './bucket.ts'
 import type { Catalog } from './catalog.ts'
 import { startKey, type TierObject } from './core/object-keys.ts'
 import type { TierServices } from './services.ts'
@@ -17,7 +17,7 @@ interface Expiring {
 const START_TIMEOUT_MS = 10_000
 
 /** Objects that no reader will need: those below the log start, and those of another history that retention would have deleted. */
-export function uselessObjects({ log, catalog, services }: Expiring): TierObject[] {
+export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
   const nowMs = services.ports.clock.wallMs()
@@ -35,9 +35,9 @@ export function uselessObjects({ log, catalog, services }: Expiring): TierObject
  */
 export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
   const { services, log, catalog, signal } = expiring
-  if (startOffset <= log.logStartOffset && uselessObjects(expiring).length === 0) return
+  if (startOffset <= log.logStartOffset && obsoleteObjects(expiring).length === 0) return
   if (!(await raiseStart(expiring, startOffset))) return
-  const useless = uselessObjects(expiring).filter(
+  const useless = obsoleteObjects(expiring).filter(
     ({ endOffset }) => endOffset <= startOffset || endOffset > log.logStartOffset
   )
   if (useless.length === 0) return
@@ -68,14 +68,14 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring
   const next = Math.min(catalog.chain[0]?.fromOffset ?? Infinity, log.localStartOffset)
   if (next <= log.logStartOffset) return
-  const noted = await getIfThere(services.ports.bucket, startKey(log.identity))
+  const noted = await getIfExists(services.ports.bucket, startKey(log.identity))
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
 /** A history that was discarded may have noted a later start than this log has. A restore would leave out the records before it. */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
-  const noted = await getIfThere(bucket, startKey(log.identity))
+  const noted = await getIfExists(bucket, startKey(log.identity))
   if (noted === undefined || Number(noted.toString()) <= log.logStartOffset) return
   signal.throwIfAborted()
   await bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(log.logStartOffset))))

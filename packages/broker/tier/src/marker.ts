@@ -1,4 +1,4 @@
-import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfThere } from './bucket.ts'
+import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
 
 /** The one object that says whose a prefix is. Two clusters in one prefix would delete each other's objects. */
 export interface Marker {
@@ -9,20 +9,20 @@ export interface Marker {
 }
 
 /** A prefix of a whole bucket, as `gregor.tier.prefix` names it. */
-export interface BucketPlace {
+export interface BucketLocation {
   readonly bucket: Bucket
   readonly prefix: string
 }
 
 /** Empty, or ending with one slash. */
-export const folderOf = (prefix: string): string => prefix.replace(/^\/+/, '').replace(/(?<=[^/])\/*$/, '/')
+export const directoryOf = (prefix: string): string => prefix.replace(/^\/+/, '').replace(/(?<=[^/])\/*$/, '/')
 
-const markerKey = (prefix: string): string => `${folderOf(prefix)}gregor-cluster.json`
+const markerKey = (prefix: string): string => `${directoryOf(prefix)}gregor-cluster.json`
 
 /** Undefined = no cluster has used the prefix. */
-export async function readMarker({ bucket, prefix }: BucketPlace): Promise<Marker | undefined> {
+export async function readMarker({ bucket, prefix }: BucketLocation): Promise<Marker | undefined> {
   const key = markerKey(prefix)
-  const bytes = await getIfThere(bucket, key)
+  const bytes = await getIfExists(bucket, key)
   if (bytes === undefined) return undefined
   const marker = parseMarker(bytes.toString())
   if (marker !== undefined) return marker
@@ -33,7 +33,7 @@ export async function readMarker({ bucket, prefix }: BucketPlace): Promise<Marke
 }
 
 /** Writes the marker unless there is one. Resolves with the one that holds. */
-export async function claimPrefix(place: BucketPlace, wanted: Marker): Promise<Marker> {
+export async function claimPrefix(place: BucketLocation, wanted: Marker): Promise<Marker> {
   const found = await readMarker(place)
   if (found !== undefined) return found
   try {
@@ -48,7 +48,11 @@ export async function claimPrefix(place: BucketPlace, wanted: Marker): Promise<M
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)
 }
 
-export function writeMarker(place: BucketPlace, { owner, root }: Marker, options = { ifAbsent: false }): Promise<void> {
+export function writeMarker(
+  place: BucketLocation,
+  { owner, root }: Marker,
+  options = { ifAbsent: false }
+): Promise<void> {
   const text = `${JSON.stringify({ owner, root })}\n`
   return place.bucket.put(markerKey(place.prefix), bodyOf(Buffer.from(text)), options)
 }

@@ -59,7 +59,13 @@ export const tierMetrics = defineMetrics({
     help: 'How long a partition of the topic has continuously had closed segments waiting to be uploaded.',
     labels
   },
-  retentionPercent: percent('retentionsizeinpercent', 'Combined local and remote size, as a percentage of retention.bytes.'),
-  localRetentionPercent: percent('localretentionsizeinpercent', 'Local size, as a percentage of local.retention.bytes.'),
+  retentionPercent: percent(
+    'retentionsizeinpercent',
+    'Combined local and remote size, as a percentage of retention.bytes.'
+  ),
+  localRetentionPercent: percent(
+    'localretentionsizeinpercent',
+    'Local size, as a percentage of local.retention.bytes.'
+  ),
   cacheBytes: { name: 'gregor_tier_cache_bytes', type: 'gauge', help: 'Bytes of bucket data in the disk cache.' }
 })

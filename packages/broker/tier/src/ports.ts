@@ -27,6 +27,6 @@ export interface TierPorts {
   readonly metrics: Metrics
   readonly fileSystem: FileSystem
   /** For what is read from the bucket. It is emptied at its first use. */
-  readonly cacheFolder: string
+  readonly cacheDirectory: string
   readonly deleteRecords: Replicas['deleteRecords']
 }

@@ -1,4 +1,4 @@
-import { type Clock, Gate, type Scheduler } from '@gregor/base'
+import { type Clock, Semaphore, type Scheduler } from '@gregor/base'
 import { Throttler } from '@gregor/log'
 
 /** A transfer takes what the rate allows in so long. Stores close a connection that is silent for 20 s, as S3 does. */
@@ -8,7 +8,7 @@ const STEP_BYTES_MIN = 1024
 /** One rate for many transfers, which take their turns in order. */
 export class RateLimit {
   readonly #throttler: Throttler
-  readonly #turns = new Gate(1)
+  readonly #turns = new Semaphore(1)
   #stepBytes = Infinity
 
   constructor(ports: { readonly clock: Clock; readonly scheduler: Scheduler }) {

@@ -21,7 +21,7 @@ export class RemoteLogManager {
 
   constructor(ports: TierPorts, settings: TierSettings) {
     this.#services = new TierServices(ports, settings)
-    this.remains = new Remains(this.#services, (log, problem) => this.#tell(log, problem))
+    this.remains = new Remains(this.#services, (log, problem) => this.#logProblem(log, problem))
     ports.metrics.onScrape(() => this.#measure())
     this.#tickLater()
   }
@@ -63,7 +63,7 @@ export class RemoteLogManager {
   #partitionOf(log: PartitionLog): TieredPartition | undefined {
     if (!this.#led.has(log) || !isTiered(log.config)) return undefined
     const partition =
-      this.#led.get(log) ?? new TieredPartition(this.#services, log, (problem) => this.#tell(log, problem))
+      this.#led.get(log) ?? new TieredPartition(this.#services, log, (problem) => this.#logProblem(log, problem))
     this.#led.set(log, partition)
     return partition
   }
@@ -82,7 +82,7 @@ export class RemoteLogManager {
     })
   }
 
-  #tell({ identity: { topic, partition } }: PartitionLog, problem: TierProblem | undefined): void {
+  #logProblem({ identity: { topic, partition } }: PartitionLog, problem: TierProblem | undefined): void {
     const { clock, logger } = this.#services.ports
     const nowMs = clock.monotonicMs()
     if (problem === undefined) {

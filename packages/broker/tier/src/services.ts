@@ -1,4 +1,4 @@
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import type { Bucket } from './bucket.ts'
 import { Histories } from './histories.ts'
 import { TierMeters } from './metrics.ts'
@@ -10,7 +10,7 @@ import { Footers } from './read/footers.ts'
 /** Uploads of a broker at a time. */
 const UPLOADS_MAX = 4
 /** Partitions that list or delete objects at a time. */
-const CHORES_MAX = 8
+const MAINTENANCE_TASKS_MAX = 8
 /** Pages of lists at a time. Readers ask for them too, of all their partitions at once. */
 const LISTS_MAX = 8
 
@@ -24,8 +24,8 @@ export class TierServices {
   /** Reads that bypass the cache. */
   readonly ranges: Pick<Bucket, 'get'>
   readonly lists: Pick<Bucket, 'list'>
-  readonly uploads = new Gate(UPLOADS_MAX)
-  readonly chores = new Gate(CHORES_MAX)
+  readonly uploads = new Semaphore(UPLOADS_MAX)
+  readonly maintenance = new Semaphore(MAINTENANCE_TASKS_MAX)
   readonly copyRate: RateLimit
   readonly #fetchRate: RateLimit
   #settings: TierSettings
@@ -42,7 +42,7 @@ export class TierServices {
         return ports.bucket.get(key, range)
       }
     }
-    const lists = new Gate(LISTS_MAX)
+    const lists = new Semaphore(LISTS_MAX)
     this.lists = { list: (prefix, after) => lists.run(() => ports.bucket.list(prefix, after)) }
     this.histories = new Histories(ports)
     this.ranges = limited

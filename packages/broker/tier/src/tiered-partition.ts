@@ -4,7 +4,7 @@ import { BucketError, LATE_UPLOAD_MS } from './bucket.ts'
 import { Catalog } from './catalog.ts'
 import type { Stamp } from './core/object-keys.ts'
 import { nextUpload, onlyLocal, retainedFrom, type TwoTiers, uploadHold } from './core/tier-rules.ts'
-import { correctStartNote, expireObjects, skipDeleted, uselessObjects } from './expire-objects.ts'
+import { correctStartNote, expireObjects, skipDeleted, obsoleteObjects } from './expire-objects.ts'
 import { ColdReader, missingRecords } from './read/cold-reader.ts'
 import { type Activity, problemOf, type TierProblem, type TierReport, type UploadHold } from './reports.ts'
 import type { TierServices } from './services.ts'
@@ -58,7 +58,7 @@ export class TieredPartition {
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
     // The backlog grows while a slow bucket holds up the round. A log that fails says so itself.
-    else this.#lookAtSegments().catch(() => {})
+    else this.#checkSegments().catch(() => {})
   }
 
   close(): void {
@@ -72,7 +72,7 @@ export class TieredPartition {
     const tierEndOffset = this.#tierEndOffset
     const local = onlyLocal({ segments: this.#segments, tierEndOffset })
     const waiting = local.filter(({ isClosed }) => isClosed)
-    const useless = catalog.isListed ? uselessObjects(this.#expiring) : []
+    const useless = catalog.isListed ? obsoleteObjects(this.#expiring) : []
     const sum = (sizes: readonly number[]): number => sizes.reduce((total, bytes) => total + bytes, 0)
     const remoteBytes = sum(catalog.chain.map(({ object }) => object.recordBytes))
     const partOf = (bytes: number, limit: number): number | undefined => (limit > 0 ? bytes / limit : undefined)
@@ -113,7 +113,7 @@ export class TieredPartition {
     return uploadHold({ config, segments: this.#segments, tierEndOffset: this.#tierEndOffset, nowMs }, lastStableOffset)
   }
 
-  async #lookAtSegments(): Promise<void> {
+  async #checkSegments(): Promise<void> {
     this.#segments = await this.log.tier.segments()
     const hold = this.#hold
     if (hold === 'due' || hold === 'uncommitted') this.#behindSinceMs ??= this.#services.ports.clock.wallMs()
@@ -129,13 +129,13 @@ export class TieredPartition {
   }
 
   async #run(): Promise<void> {
-    const { chores, uploads } = this.#services
+    const { maintenance, uploads } = this.#services
     this.#isRunning = true
     let mayUpload = false
     while (!this.#isOver && (this.#isDue || mayUpload)) {
       if (this.#isDue) {
-        mayUpload = (await this.#attempt('list', () => chores.run(() => this.#catchUp()))) === true
-        if (mayUpload) await this.#attempt('delete', () => chores.run(() => this.#expire()))
+        mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
+        if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
         // Only now: rounds that take longer than their interval would leave no time for uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
@@ -168,7 +168,7 @@ export class TieredPartition {
     const { log } = this
     const catalog = this.#catalog
     if (this.#isOver) return false
-    await this.#lookAtSegments()
+    await this.#checkSegments()
     if (log.logEndOffset === 0) return false
     const nowMs = this.#services.ports.clock.monotonicMs()
     const hasGap = (): boolean => catalog.endOffset < log.localStartOffset
@@ -177,24 +177,24 @@ export class TieredPartition {
       this.#listAgainMs = this.#listAgainMs.filter((atMs) => atMs > nowMs)
     }
     if (hasGap()) await skipDeleted(this.#expiring)
-    this.#tellEnd()
+    this.#reportEnd()
     if (hasGap()) throw new BucketError('missing', missingRecords(log, catalog, catalog.endOffset))
     return true
   }
 
   async #list(): Promise<void> {
     await this.#catalog.list()
-    this.#tellEnd()
+    this.#reportEnd()
   }
 
   /** From now on replicas may delete what the tier has. */
-  #tellEnd(): void {
+  #reportEnd(): void {
     if (!this.#isOver) this.log.tier.setTierEndOffset(Offset(Math.min(this.#catalog.endOffset, this.log.highWatermark)))
   }
 
   async #look(): Promise<TwoTiers> {
     const { log } = this
-    await this.#lookAtSegments()
+    await this.#checkSegments()
     const tierEndOffset = this.#catalog.endOffset
     const chain = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
     return {
@@ -247,7 +247,7 @@ export class TieredPartition {
       throw error
     }
     this.#uploadedMs = ports.clock.wallMs()
-    this.#tellEnd()
+    this.#reportEnd()
     return true
   }
 }

@@ -20,12 +20,12 @@ describe('the prefix of a cluster', () => {
     ['', ''],
     ['team', 'team/'],
     ['/a/b//', 'a/b/']
-  ])('"%s" has the marker, and the objects in the folder of the cluster', async (prefix, folder) => {
+  ])('"%s" has the marker, and the objects in the folder of the cluster', async (prefix, directory) => {
     const { bucket, nodeOf } = world()
     bucket.pageSize = 1
     const own = nodeOf('A', prefix).bucket
     await Promise.all([own.put('t/1', body), own.put('t/2', body)])
-    expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => folder + key))
+    expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => directory + key))
     expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
   })
 

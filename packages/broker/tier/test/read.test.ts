@@ -84,7 +84,7 @@ describe('reads', () => {
 
   test('remote.log.index.file.cache.total.size.bytes: the cache keeps to it, and each chunk is fetched once', async () => {
     const cacheDisk = memoryFileSystem()
-    await cacheDisk.makeFolder('/cache')
+    await cacheDisk.makeDirectory('/cache')
     await cacheDisk.replaceFile('/cache/old.chunk', 'of an earlier process')
     const leader = await largeObject({
       cacheDisk,

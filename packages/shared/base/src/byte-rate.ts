@@ -26,20 +26,20 @@ export class ByteRate {
 
   /** A debt of before is limited to one second: at a very low rate it would last for hours. */
   setRate(bytesPerSecond: number, nowMs: number): void {
-    this.#earn(nowMs)
+    this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond
     this.#allowed = Math.min(Math.max(this.#allowed, -bytesPerSecond), this.#burst)
   }
 
   /** Negative bytes were counted before and have not gone. */
   spend(bytes: number, nowMs: number): void {
-    this.#earn(nowMs)
+    this.#refill(nowMs)
     this.#allowed = Math.min(this.#allowed - bytes, this.#burst)
   }
 
   /** How long to wait until more may go, a millisecond at least; 0 = it may go now. */
   waitMs(nowMs: number): number {
-    this.#earn(nowMs)
+    this.#refill(nowMs)
     if (this.#allowed > 0) return 0
     return this.#bytesPerSecond === 0 ? Infinity : Math.max(1, (1000 * (1 - this.#allowed)) / this.#bytesPerSecond)
   }
@@ -48,7 +48,7 @@ export class ByteRate {
     return (this.#bytesPerSecond * BURST_MS) / 1000
   }
 
-  #earn(nowMs: number): void {
+  #refill(nowMs: number): void {
     this.#allowed = Math.min(this.#allowed + (this.#bytesPerSecond * (nowMs - this.#atMs)) / 1000, this.#burst)
     this.#atMs = nowMs
   }

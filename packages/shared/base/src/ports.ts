@@ -7,7 +7,7 @@
 export interface Clock {
   /** Milliseconds with fractions since an arbitrary time; never goes back. For durations and deadlines. */
   monotonicMs(): number
-  /** Milliseconds since 1970; may jump. Only for timestamps of records and for people, and for beats (`untilBeat`). */
+  /** Milliseconds since 1970; may jump. Only for timestamps of records and for people, and for beats (`untilNextTick`). */
   wallMs(): number
 }
 
@@ -72,9 +72,9 @@ export interface FileSystem {
   /** Removes a file; also resolves when it does not exist. */
   remove(path: string): Promise<void>
   /** Removes a folder with its content; also resolves when it does not exist. */
-  removeFolder(path: string): Promise<void>
+  removeDirectory(path: string): Promise<void>
   /** Creates a folder durably, with missing parents. */
-  makeFolder(path: string): Promise<void>
+  makeDirectory(path: string): Promise<void>
   /** Names in a folder, sorted. */
   list(path: string): Promise<string[]>
   /** Size in bytes and type, or undefined when it does not exist. */
@@ -82,7 +82,7 @@ export interface FileSystem {
     path: string
   ): Promise<{ readonly size: number; readonly folder: boolean; readonly modifiedMs: number } | undefined>
   /** Makes created, renamed and removed files of a folder durable. */
-  syncFolder(path: string): Promise<void>
+  syncDirectory(path: string): Promise<void>
   /** Free bytes of the disk that holds a folder. */
   freeBytes(path: string): Promise<number>
   /** The size of that disk. */

@@ -1,9 +1,9 @@
 import type { Clock, Logger, Scheduler } from './ports.ts'
-import { type PassingCode, passingCode, shortageAdvice } from './shortage.ts'
+import { type TransientErrorCode, transientErrorCode, shortageAdvice } from './shortage.ts'
 
 /** A resource that work is waiting for. */
 export interface Shortage {
-  readonly code: PassingCode
+  readonly code: TransientErrorCode
   /** The folder in question. */
   readonly where: string
   readonly advice: string
@@ -28,7 +28,7 @@ interface Waiting extends Shortage {
 interface Repeated<Value> {
   readonly where: string
   readonly work: () => Promise<Value>
-  readonly mayRepeat: (code: PassingCode) => boolean
+  readonly mayRepeat: (code: TransientErrorCode) => boolean
 }
 
 /** Repeats work that failed for lack of a resource, until it succeeds or fails for another reason. */
@@ -54,7 +54,7 @@ export class ShortageRetry {
   }
 
   /** Whether work waits for one of these at `where`. A cheap look-up. */
-  isWaiting(where: string, codes: readonly PassingCode[]): boolean {
+  isWaiting(where: string, codes: readonly TransientErrorCode[]): boolean {
     return this.#waiting.size > 0 && codes.some((code) => this.#waiting.has(keyOf({ code, where })))
   }
 
@@ -62,17 +62,17 @@ export class ShortageRetry {
   run<Value>(
     where: string,
     work: () => Promise<Value>,
-    mayRepeat: (code: PassingCode) => boolean = () => true
+    mayRepeat: (code: TransientErrorCode) => boolean = () => true
   ): Promise<Value> {
-    return work().catch((error: unknown) => this.#again({ where, work, mayRepeat }, error))
+    return work().catch((error: unknown) => this.#retry({ where, work, mayRepeat }, error))
   }
 
-  async #again<Value>({ where, work, mayRepeat }: Repeated<Value>, first: unknown): Promise<Value> {
+  async #retry<Value>({ where, work, mayRepeat }: Repeated<Value>, first: unknown): Promise<Value> {
     let error = first
     let waiting: Waiting | undefined
     try {
       for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
-        const code = passingCode(error)
+        const code = transientErrorCode(error)
         if (code === undefined || !mayRepeat(code) || this.#isOver) throw error
         if (waiting?.code !== code) {
           this.#leave(waiting)
@@ -97,14 +97,14 @@ export class ShortageRetry {
   }
 
   /** Undefined when an operator can do nothing about it. */
-  #enter(code: PassingCode, where: string): Waiting | undefined {
+  #enter(code: TransientErrorCode, where: string): Waiting | undefined {
     const advice = shortageAdvice(code)
     if (advice === undefined) return undefined
     const key = keyOf({ code, where })
     const waiting = this.#waiting.get(key) ?? { code, where, advice, works: 0 }
     waiting.works++
     this.#waiting.set(key, waiting)
-    this.#tell(waiting)
+    this.#logShortage(waiting)
     return waiting
   }
 
@@ -112,7 +112,7 @@ export class ShortageRetry {
     if (waiting !== undefined && --waiting.works === 0) this.#waiting.delete(keyOf(waiting))
   }
 
-  #tell({ code, where, advice }: Shortage): void {
+  #logShortage({ code, where, advice }: Shortage): void {
     const { clock, logger } = this.#options
     const key = keyOf({ code, where })
     const nowMs = clock.monotonicMs()

@@ -1,11 +1,11 @@
 /** A temporary error: its text in the C library, and what an operator can do. */
-interface Passing {
+interface TransientError {
   readonly text: string
   readonly advice?: string
 }
 
 /** By error code. None of these means that a disk fails or that data are damaged. */
-const passing = {
+const transientErrors = {
   ENFILE: {
     text: 'Too many open files in system',
     advice: 'the system-wide limit on open files has been reached: raise fs.file-max (sysctl)'
@@ -29,32 +29,32 @@ const passing = {
   },
   EAGAIN: { text: 'Resource temporarily unavailable' },
   EINTR: { text: 'Interrupted system call' }
-} as const satisfies Record<string, Passing>
+} as const satisfies Record<string, TransientError>
 
-export type PassingCode = keyof typeof passing
+export type TransientErrorCode = keyof typeof transientErrors
 
-const codes = Object.keys(passing) as readonly PassingCode[]
+const codes = Object.keys(transientErrors) as readonly TransientErrorCode[]
 
 /**
  * The code of a temporary error, which passes when others release the resource: retry, and do not give up a file, a disk or the
  * process. Undefined for every other error.
  */
-export function passingCode(error: unknown): PassingCode | undefined {
+export function transientErrorCode(error: unknown): TransientErrorCode | undefined {
   if (typeof error !== 'object' || error === null) return undefined
   const { code, message, cause } = error as { readonly code?: unknown; readonly message?: unknown; cause?: unknown }
   const known = codes.find((passes) => passes === code)
   if (known !== undefined || isSystemCode(code)) return known
-  return passingCode(cause) ?? codes.find((passes) => isToldBy(String(message), passes))
+  return transientErrorCode(cause) ?? codes.find((passes) => isNamedIn(String(message), passes))
 }
 
 /** LevelDB reports the text; Node threads that cannot start report the code: "Worker initialization failure: EMFILE". */
-function isToldBy(message: string, code: PassingCode): boolean {
-  return message.includes(passing[code].text) || message.endsWith(`: ${code}`)
+function isNamedIn(message: string, code: TransientErrorCode): boolean {
+  return message.includes(transientErrors[code].text) || message.endsWith(`: ${code}`)
 }
 
 /** What an operator can do about it; undefined when there is nothing to do but wait. */
-export function shortageAdvice(code: PassingCode): string | undefined {
-  const entry: Passing = passing[code]
+export function shortageAdvice(code: TransientErrorCode): string | undefined {
+  const entry: TransientError = transientErrors[code]
   return entry.advice
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
-import { passingCode, shortageAdvice } from '../src/index.ts'
+import { transientErrorCode, shortageAdvice } from '../src/index.ts'
 
 describe('what passes by itself', () => {
   test.each(['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR'])(
     'is known by its code: %s',
     (code) => {
-      expect(passingCode(Object.assign(new Error('x'), { code }))).toBe(code)
+      expect(transientErrorCode(Object.assign(new Error('x'), { code }))).toBe(code)
     }
   )
 
@@ -17,12 +17,12 @@ describe('what passes by itself', () => {
     ['Worker initialization failure: EMFILE', 'EMFILE']
   ])('is known by the words of the system, as LevelDB and threads pass them on: %s', (message, code) => {
     const cause = Object.assign(new Error(message), { code: 'LEVEL_IO_ERROR' })
-    expect(passingCode(cause)).toBe(code)
-    expect(passingCode(new Error('Database failed to open', { cause }))).toBe(code)
+    expect(transientErrorCode(cause)).toBe(code)
+    expect(transientErrorCode(new Error('Database failed to open', { cause }))).toBe(code)
   })
 
   test.each(['EIO', 'EROFS', 'ENOENT', 'EACCES', 'ENXIO'])('is no other error: %s', (code) => {
-    expect(passingCode(Object.assign(new Error('No space left on device'), { code }))).toBeUndefined()
+    expect(transientErrorCode(Object.assign(new Error('No space left on device'), { code }))).toBeUndefined()
   })
 
   test('comes with advice where an operator can do something', () => {

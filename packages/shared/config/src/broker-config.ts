@@ -50,7 +50,10 @@ export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedB
 }
 
 /** Of keys that are wishes to a running cluster. */
-const notInFile = { ok: false, allowed: 'no value in a config file, because it can only be set while the cluster is running' } as const
+const notInFile = {
+  ok: false,
+  allowed: 'no value in a config file, because it can only be set while the cluster is running'
+} as const
 
 /** broker.id and node.id are two names of one number: as in Kafka, both are told when one is set. */
 function withBothIds(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {

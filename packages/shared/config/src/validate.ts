@@ -104,7 +104,9 @@ const ALL_DIRS = '*'
 /** What is wrong with a value of `cordoned.log.dirs` (KIP-1066), as the rest of a sentence. `logDirs`: those of the broker, where they are known. */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {
-    return cordoned.length > 1 ? `combines ${ALL_DIRS} with other entries: ${ALL_DIRS} means all log dirs and must be the only entry` : undefined
+    return cordoned.length > 1
+      ? `combines ${ALL_DIRS} with other entries: ${ALL_DIRS} means all log dirs and must be the only entry`
+      : undefined
   }
   const strange = logDirs === undefined ? [] : cordoned.filter((dir) => !logDirs.includes(dir))
   if (strange.length === 0) return undefined

@@ -142,19 +142,19 @@ describe('a key of one listener', () => {
   })
 
   test('is known by its name, where a listener can have it, and checked', () => {
-    const told = (name: string, text: string): unknown => {
+    const reported = (name: string, text: string): unknown => {
       const { problems, unknown } = parseBrokerConfig(new Map([[name, text]]))
       return [problems.map(({ allowed }) => allowed), unknown.map(({ nearest }) => nearest)]
     }
-    expect(told('listener.name.external.num.network.threads', '0')).toEqual([
+    expect(reported('listener.name.external.num.network.threads', '0')).toEqual([
       ['a whole number from 1 to 2147483647'],
       []
     ])
-    expect(told('listener.name.external.ssl.keystor.location', 'f')).toEqual([
+    expect(reported('listener.name.external.ssl.keystor.location', 'f')).toEqual([
       [],
       ['listener.name.external.ssl.keystore.location']
     ])
-    expect(told('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
+    expect(reported('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
   })
 
   test('is described with the names that stand behind it, as Kafka does', () => {

@@ -168,10 +168,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   error('UNKNOWN_SERVER_ERROR', 'The server encountered an unexpected error. See its log for details.'),
   error('NONE', ''),
   error('OFFSET_OUT_OF_RANGE', 'The offset is outside the range that the partition holds.'),
-  retriable(
-    'CORRUPT_MESSAGE',
-    'The batch has an invalid checksum or size, or has a null key in a compacted topic.'
-  ),
+  retriable('CORRUPT_MESSAGE', 'The batch has an invalid checksum or size, or has a null key in a compacted topic.'),
   retriable('UNKNOWN_TOPIC_OR_PARTITION', 'This broker does not host that topic or partition.'),
   error('INVALID_FETCH_SIZE', 'The fetch size is invalid.'),
   retriable('LEADER_NOT_AVAILABLE', 'The partition currently has no leader, for example during an election.'),
@@ -198,7 +195,10 @@ export const ERRORS: readonly ErrorInfo[] = [
   ),
   error('INVALID_REQUIRED_ACKS', 'acks must be -1, 0 or 1.'),
   error('ILLEGAL_GENERATION', "The member's generation is not the group's current generation."),
-  error('INCONSISTENT_GROUP_PROTOCOL', 'The member has no protocol in common with the group, or did not specify a protocol type.'),
+  error(
+    'INCONSISTENT_GROUP_PROTOCOL',
+    'The member has no protocol in common with the group, or did not specify a protocol type.'
+  ),
   error('INVALID_GROUP_ID', 'The group id is invalid.'),
   error('UNKNOWN_MEMBER_ID', 'The member id is not known to the group.'),
   error(
@@ -241,7 +241,10 @@ export const ERRORS: readonly ErrorInfo[] = [
   error('REASSIGNMENT_IN_PROGRESS', 'The partition is being reassigned.'),
   error('DELEGATION_TOKEN_AUTH_DISABLED', 'Delegation tokens are not enabled.'),
   error('DELEGATION_TOKEN_NOT_FOUND', 'The delegation token does not exist.'),
-  error('DELEGATION_TOKEN_OWNER_MISMATCH', 'Only the owner or a renewer of the delegation token may perform this operation.'),
+  error(
+    'DELEGATION_TOKEN_OWNER_MISMATCH',
+    'Only the owner or a renewer of the delegation token may perform this operation.'
+  ),
   error(
     'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED',
     'Delegation token requests need a secure connection that was not authenticated with a delegation token.'

@@ -51,7 +51,7 @@ export async function buildFolders(build: Build): Promise<void> {
   try {
     for (const { path } of build.dirs) {
       const target = gregorFolderOf(path)
-      await nodeFileSystem.makeFolder(target)
+      await nodeFileSystem.makeDirectory(target)
       // Kafka's files are readable by all. Only the rights of their log dir keep other users from the records.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeFolderLocks.acquire(target))

@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { type FileSystem, untilBeat } from '@gregor/base'
+import { type FileSystem, untilNextTick } from '@gregor/base'
 import { CollectionPacer } from '../node/collection-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
@@ -19,7 +19,7 @@ export function limitBuffers(bytesMax: number): void {
       collect()
       pacer.collected(bufferBytes())
     }
-    setTimeout(look, untilBeat(nodeClock, bytes < bytesMax / 8 ? QUIET_LOOK_MS : LOOK_MS)).unref()
+    setTimeout(look, untilNextTick(nodeClock, bytes < bytesMax / 8 ? QUIET_LOOK_MS : LOOK_MS)).unref()
   }
   look()
 }

@@ -1,4 +1,12 @@
-import { asError, InvariantError, type Logger, logLevels, LoggerTree, passingCode, shortageAdvice } from '@gregor/base'
+import {
+  asError,
+  InvariantError,
+  type Logger,
+  logLevels,
+  LoggerTree,
+  transientErrorCode,
+  shortageAdvice
+} from '@gregor/base'
 import { type LogOutput, openLogOutput } from './log-output.ts'
 import { createLogger, type LogFormat } from './logger.ts'
 
@@ -29,7 +37,7 @@ export async function openLog(options: {
 
 /** The error, with advice when the process or its disk is short of something. */
 export function explained(error: unknown): string {
-  const code = passingCode(error)
+  const code = transientErrorCode(error)
   const advice = code && shortageAdvice(code)
   return advice === undefined ? asError(error).message : `${asError(error).message}. Try again later: ${advice}`
 }

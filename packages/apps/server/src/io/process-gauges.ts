@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { performance, type EventLoopUtilization } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
-import { type Metrics, untilBeat } from '@gregor/base'
+import { type Metrics, untilNextTick } from '@gregor/base'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import { nodeClock } from './node-ports.ts'
 
@@ -60,7 +60,7 @@ function keepDelays(metrics: Metrics): () => void {
   const delay = metrics.histogram(processMetrics.loopDelay)
   let timer: NodeJS.Timeout
   const look = (): void => {
-    const waitMs = untilBeat(nodeClock, DELAY_LOOK_MS)
+    const waitMs = untilNextTick(nodeClock, DELAY_LOOK_MS)
     const dueMs = performance.now() + waitMs
     timer = setTimeout(() => {
       delay.observe(Math.max(0, performance.now() - dueMs) / 1000)

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { Clock, MetricDefinition, Metrics } from '@gregor/base'
 import * as prometheus from 'prom-client'
 import { MetricFamily } from '../metrics/metric-family.ts'
@@ -89,7 +89,7 @@ async function textOf(families: Iterable<MetricFamily>, clock: Clock): Promise<s
     written += family.size
     if (written < SERIES_PER_TURN) continue
     written = 0
-    await nextTurn()
+    await yieldToEventLoop()
   }
   return text
 }

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { type MetricDefinition, type Timer, untilBeat } from '@gregor/base'
+import { type MetricDefinition, type Timer, untilNextTick } from '@gregor/base'
 import { brokerMetrics } from '@gregor/kafka-api'
 import type { LevelName, RateName } from '@gregor/console-api'
 import { controllerMetrics } from '@gregor/controller'
@@ -65,7 +65,7 @@ export class Recorder {
   }
 
   #schedule(): Timer {
-    return nodeScheduler.after(untilBeat(nodeClock, SAMPLE_EVERY_MS), () => {
+    return nodeScheduler.after(untilNextTick(nodeClock, SAMPLE_EVERY_MS), () => {
       this.#sample()
       this.#timer = this.#schedule()
     })

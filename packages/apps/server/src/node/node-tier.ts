@@ -86,7 +86,7 @@ export class NodeTier {
         ...platform,
         bucket: this.prefix.bucket,
         image,
-        cacheFolder: join(logDir, CACHE_FOLDER),
+        cacheDirectory: join(logDir, CACHE_FOLDER),
         deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
       },
       config.values

@@ -310,7 +310,7 @@ class Node {
     const warning = descriptorWarning(this.#descriptors, there)
     if (warning !== undefined) logger.warn({}, warning)
     // The folders of the logs exist already.
-    await fileSystem.makeFolder(metadataDir)
+    await fileSystem.makeDirectory(metadataDir)
     this.#noteStorageId()
     // Other nodes learn the ids of this node's folders, which must be the same after a crash.
     await this.#noteIdentity({})

@@ -85,7 +85,7 @@ describe('node config', () => {
   test('cordoned.log.dirs: are log dirs of the node, or * alone', () => {
     const problems = (dirs: string): string[] => problemsOf(`${combined}cordoned.log.dirs=${dirs}\n`)
     expect(['', '/data/b', '/data/a,/data/b', '*'].flatMap(problems)).toEqual([])
-    expect(problems('/data/c').join()).toContain('contains /data/c, but the broker\'s log dirs are /data/a, /data/b')
+    expect(problems('/data/c').join()).toContain("contains /data/c, but the broker's log dirs are /data/a, /data/b")
     expect(problems('*,/data/a').join()).toContain('* means all log dirs and must be the only entry')
   })
 

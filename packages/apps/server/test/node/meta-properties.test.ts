@@ -7,7 +7,7 @@ import { readFolderIdentities, writeFolderIdentity } from '../../src/node/meta-p
 let fileSystem: MemoryFileSystem
 beforeEach(async () => {
   fileSystem = memoryFileSystem()
-  for (const folder of ['/a', '/b']) await fileSystem.makeFolder(folder)
+  for (const folder of ['/a', '/b']) await fileSystem.makeDirectory(folder)
 })
 
 const leaveOut = (_folder: string, error: Error): void => {

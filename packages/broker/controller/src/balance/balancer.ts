@@ -1,4 +1,4 @@
-import { type BrokerId, type Clock, type Logger, nextTurn, type Scheduler, type Timer } from '@gregor/base'
+import { type BrokerId, type Clock, type Logger, yieldToEventLoop, type Scheduler, type Timer } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import {
   type BalanceCluster,
@@ -316,7 +316,7 @@ export class Balancer {
       const step = work.next()
       if (step.done === true) return step.value
       if (clock.monotonicMs() - startMs < TURN_MS) continue
-      await nextTurn({ scheduler })
+      await yieldToEventLoop({ scheduler })
       startMs = clock.monotonicMs()
     }
   }

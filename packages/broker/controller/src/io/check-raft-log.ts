@@ -1,4 +1,4 @@
-import { passingCode } from '@gregor/base'
+import { transientErrorCode } from '@gregor/base'
 import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin, type StoredRaft } from '../raft/raft-storage.ts'
 import type { LogEnd } from './end-mark.ts'
 import type { Seal } from './raft-record-codec.ts'
@@ -47,6 +47,7 @@ export function explained(error: unknown): { readonly reason: string; readonly k
     return { reason: error.message, kind: error instanceof DamagedRaftLogError ? 'damage' : 'other' }
   }
   if (code === 'LEVEL_LOCKED') return { reason: 'another process uses it: stop that one first', kind: 'locked' }
-  const isOfTheFiles = !/^E[A-Z]+$/.test(code) && passingCode(cause) === undefined && !notOfTheFiles.test(message)
+  const isOfTheFiles =
+    !/^E[A-Z]+$/.test(code) && transientErrorCode(cause) === undefined && !notOfTheFiles.test(message)
   return { reason: message, kind: isOfTheFiles ? 'damage' : 'other' }
 }

@@ -3,7 +3,7 @@ import { type FileHandle, open, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
-import { passingCode } from '@gregor/base'
+import { transientErrorCode } from '@gregor/base'
 
 /** Up to where the metadata log is at least durable. */
 export interface LogEnd {
@@ -51,7 +51,7 @@ export class EndMark {
     const file = await open(path, 'w')
     await file.write(textOf(end) + textOf(end), 0)
     await file.sync()
-    await syncFolder(dirname(path))
+    await syncDirectory(dirname(path))
     return new EndMark(file, 0)
   }
 
@@ -91,11 +91,11 @@ export class EndMark {
 
   /** A mark may stay behind for a while when the disk is full: it is still true. */
   #note(error: unknown): void {
-    if (passingCode(error) === undefined) this.#failure = error
+    if (transientErrorCode(error) === undefined) this.#failure = error
   }
 }
 
-async function syncFolder(path: string): Promise<void> {
+async function syncDirectory(path: string): Promise<void> {
   const folder = await open(path, 'r')
   try {
     await folder.sync()

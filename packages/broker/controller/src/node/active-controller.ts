@@ -3,11 +3,11 @@ import {
   type Clock,
   type Histogram,
   invariant,
-  nextTurn,
+  yieldToEventLoop,
   type Random,
   type Scheduler,
   type Timer,
-  untilBeat
+  untilNextTick
 } from '@gregor/base'
 import { encodeMetadataBatch, type BrokerRegistration, type MetadataRecord, type QuorumMember } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -86,7 +86,7 @@ export class ActiveController {
       }
       next = rest
       // A slice without records has nothing to wait for: let other requests run nevertheless.
-      await nextTurn({ scheduler })
+      await yieldToEventLoop({ scheduler })
     }
     return notController()
   }
@@ -155,7 +155,7 @@ export class ActiveController {
 
   #tickLater(): void {
     const { scheduler, clock } = this.#options
-    this.#timer = scheduler.after(untilBeat(clock, TICK_MS), () => {
+    this.#timer = scheduler.after(untilNextTick(clock, TICK_MS), () => {
       this.#tickLater()
       void this.#tick()
     })

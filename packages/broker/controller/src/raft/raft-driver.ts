@@ -9,7 +9,7 @@ import {
   type Result,
   type Scheduler,
   type Timer,
-  untilBeat
+  untilNextTick
 } from '@gregor/base'
 import {
   MemoryLog,
@@ -328,7 +328,7 @@ export class RaftDriver {
 
   #scheduleTick(): void {
     const { clock, scheduler, timing, detector } = this.#options
-    const waitMs = untilBeat(clock, timing.tickMs)
+    const waitMs = untilNextTick(clock, timing.tickMs)
     const dueMs = clock.monotonicMs() + waitMs
     this.#ticker = scheduler.after(waitMs, () => {
       this.#scheduleTick()

@@ -1,6 +1,6 @@
 // A group's own partition: adds what Kafka left of the group in another partition. Whatever happened here is newer.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
-import { committedAnswer, type RequestId } from '../runtime/core.ts'
+import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
 import type { GroupContext } from './context.ts'
 import { groupExists, groupTypeOf } from './groups.ts'
@@ -30,10 +30,10 @@ export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | n
     const isComplete = missing.length === 0 && missingRecords(adopting, 'committed').length === 0
     return context.respond(requestId, { wasCopied: false, isComplete, isSuperseded: false, isAwaited })
   }
-  const answer = committedAnswer<Adoption | number>(requestId, { ...COPIED, isAwaited }, (errorCode) => errorCode)
+  const response = committedResponse<Adoption | number>(requestId, { ...COPIED, isAwaited }, (errorCode) => errorCode)
   for (let start = 0; start < records.length; start += RECORDS_PER_APPEND_MAX) {
     const end = start + RECORDS_PER_APPEND_MAX
-    context.append(records.slice(start, end), { answers: end < records.length ? [] : [answer] })
+    context.append(records.slice(start, end), { answers: end < records.length ? [] : [response] })
   }
 }
 

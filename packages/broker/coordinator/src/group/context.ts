@@ -1,6 +1,6 @@
 import type { RelocationCoreOptions } from '../relocation/inputs.ts'
 import type {
-  CommittedAnswer,
+  CommittedResponse,
   Completion,
   Effect,
   Now,
@@ -12,7 +12,7 @@ import type { ClusterView } from './cluster-view.ts'
 import type { Assignment } from './consumer/assignment.ts'
 import { type ConsumerSoftState, createConsumerSoftState } from './consumer/soft-state.ts'
 import type { GroupEvent, GroupOutput } from './events.ts'
-import { noteInHistory } from './history-events.ts'
+import { recordInHistory } from './history-events.ts'
 import type { GroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
 import type { GroupSettings } from './settings.ts'
@@ -30,7 +30,7 @@ export interface GroupCoreOptions extends RelocationCoreOptions {
 
 /** What happens after an append: first the answers, then `whenComplete`, with 0 if the records are committed. */
 export interface GroupCompletion {
-  readonly answers?: readonly CommittedAnswer[]
+  readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
 }
 
@@ -72,7 +72,7 @@ export class GroupContext {
   }
 
   /** Sends an answer that need not wait for records. */
-  send({ request, response }: CommittedAnswer): void {
+  send({ request, response }: CommittedResponse): void {
     this.effects.push({ type: 'respond', request, response })
   }
 
@@ -97,7 +97,7 @@ export class GroupContext {
 
   /** `held` is the assignment of the member that the event is about. */
   emit(event: GroupEvent, held?: Assignment): void {
-    noteInHistory(this, event, held)
+    recordInHistory(this, event, held)
     this.effects.push({ type: 'event', event })
   }
 

@@ -1,7 +1,7 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { DeletableGroupResult } from '@gregor/protocol/messages/delete-groups'
-import type { CommittedAnswer } from '../runtime/core.ts'
-import { groupAnswer } from './answers.ts'
+import type { CommittedResponse } from '../runtime/core.ts'
+import { groupResponse } from './responses.ts'
 import { GroupStateName } from './classic/classic-group.ts'
 import { groupTombstones } from './consumer/member-records.ts'
 import type { GroupContext } from './context.ts'
@@ -28,8 +28,10 @@ export function deleteGroup(context: GroupContext, input: DeleteGroupInput): voi
     ...offsetTombstones(context, groupId),
     ...groupRecordTombstones(context, groupId)
   ]
-  const answer = groupAnswer(requestId, deleteResult(groupId, ErrorCode.NONE), (code) => deleteResult(groupId, code))
-  appendDeletion(context, groupId, { records, cause: 'request', answers: [answer] })
+  const response = groupResponse(requestId, deleteResult(groupId, ErrorCode.NONE), (code) =>
+    deleteResult(groupId, code)
+  )
+  appendDeletion(context, groupId, { records, cause: 'request', answers: [response] })
 }
 
 /** Appends the last tombstones of a group, which is deleted when they are committed. */
@@ -43,7 +45,7 @@ export function appendDeletion(
   }: {
     readonly records: readonly GroupRecord[]
     readonly cause: 'request' | 'expiry'
-    readonly answers?: readonly CommittedAnswer[]
+    readonly answers?: readonly CommittedResponse[]
   }
 ): void {
   appendTombstones(context, groupId, records, {

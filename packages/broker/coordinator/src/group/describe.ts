@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { DescribedGroup, DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import { GroupStateName, metadataOf, NO_ASSIGNMENT, type ClassicGroup } from './classic/classic-group.ts'
-import { OPERATIONS_NOT_ASKED } from './consumer/describe.ts'
+import { OPERATIONS_NOT_REQUESTED } from './consumer/describe.ts'
 import type { GroupContext } from './context.ts'
 import { groupExists, groupIds, groupStateOf, groupTypeOf, protocolTypeOf } from './groups.ts'
 import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
@@ -33,7 +33,7 @@ export function describeGroup(context: GroupContext, { groupId, requestId, versi
     protocolType: type === 'classic' ? protocolTypeOf(context.state, groupId) : '',
     protocolData: (state === GroupStateName.stable ? group?.protocolName : undefined) ?? '',
     members: group === undefined ? [] : describeMembers(group),
-    authorizedOperations: OPERATIONS_NOT_ASKED
+    authorizedOperations: OPERATIONS_NOT_REQUESTED
   })
 }
 
@@ -58,7 +58,7 @@ export function describeFailure(groupId: string, errorCode: number, errorMessage
     protocolType: '',
     protocolData: '',
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED
+    authorizedOperations: OPERATIONS_NOT_REQUESTED
   }
 }
 

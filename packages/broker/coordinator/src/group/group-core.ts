@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { RelocationInput } from '../relocation/inputs.ts'
-import { committedAnswer, type Now, type ShardCore } from '../runtime/core.ts'
+import { committedResponse, type Now, type ShardCore } from '../runtime/core.ts'
 import { UndoLog } from '../runtime/undo-log.ts'
 import { VersionedMap } from '../runtime/versioned-map.ts'
 import { adoptGroup } from './adopt.ts'
@@ -39,7 +39,7 @@ import type { GroupRecord } from './records.ts'
 import { watchShareMembers } from './share/changes.ts'
 import { dispatchShare } from './share/dispatch.ts'
 import { ShareGroup } from './share/share-group.ts'
-import { keepUp } from './share/upkeep.ts'
+import { runUpkeep } from './share/upkeep.ts'
 import type { GroupsState } from './state.ts'
 import { Superseded } from './superseded.ts'
 
@@ -124,7 +124,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
     this.state.shareGroups.pruneAll()
     for (const group of this.state.shareGroups) {
       watchShareMembers(context, group)
-      keepUp(context, group)
+      runUpkeep(context, group)
     }
     removeOffsetsOfDeletedTopics(context)
     context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
@@ -161,7 +161,7 @@ function groupIdOf(input: GroupInput): string | undefined {
 
 function onTopicsChanged(context: GroupContext, topics: ReadonlySet<string>): void {
   noteChangedTopics(context, topics)
-  for (const group of context.state.shareGroups) keepUp(context, group)
+  for (const group of context.state.shareGroups) runUpkeep(context, group)
 }
 
 function relocate(context: GroupContext, input: RelocationInput<GroupRecord>): void {
@@ -193,7 +193,7 @@ function dispatch(context: GroupContext, input: GroupInput): void {
       return commitTransactionalOffsets(context, input)
     case 'end-transaction':
       return context.appendMarker(input.marker, {
-        answers: [committedAnswer(input.requestId, ErrorCode.NONE, (code) => code)]
+        answers: [committedResponse(input.requestId, ErrorCode.NONE, (code) => code)]
       })
     case 'offset-fetch':
       return fetchOffsets(context, input)

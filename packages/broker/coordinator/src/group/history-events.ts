@@ -17,7 +17,7 @@ interface EventContext {
 }
 
 /** Adds an event to the group's history. `held` is the assignment of the member that it is about. */
-export function noteInHistory(context: EventContext, event: GroupEvent, held: Assignment | undefined): void {
+export function recordInHistory(context: EventContext, event: GroupEvent, held: Assignment | undefined): void {
   const { history } = context.state
   const { group } = event
   if (event.type === 'group-deleted') {

@@ -1,7 +1,7 @@
 // The partition in which Kafka left a group: lists the group for its own partition, and deletes it afterwards.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
-import { committedAnswer, type RequestId } from '../runtime/core.ts'
+import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { GroupStateName } from './classic/classic-group.ts'
 import type { GroupContext } from './context.ts'
 import { dropSoftState, groupRecordTombstones } from './delete-group.ts'
@@ -65,7 +65,7 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
 /** Deletes only the group's records. The states of a share group now belong to its copy. */
 export function releaseGroup(context: GroupContext, group: string, requestId: RequestId<number>): void {
   if (!isFinal(context, group)) return context.respond(requestId, ErrorCode.NONE)
-  const answers = [committedAnswer(requestId, ErrorCode.NONE, (errorCode) => errorCode)]
+  const answers = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]
   if (groupTypeOf(context.state, group) === 'share') {
     return appendShareChange(context, group, shareGroupTombstones(group), { answers })
   }

@@ -32,11 +32,11 @@ export async function describeShareOffsets(
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
   initialized: Assignment
 ): Promise<readonly DescribeShareGroupOffsetsResponseTopic[]> {
-  const asked = named?.map((topic) => ({
+  const requested = named?.map((topic) => ({
     ...topic,
     topicId: ports.topics.byName(topic.topicName)?.id ?? ZERO_TOPIC_ID
   }))
-  const topics = asked ?? namedLists(ports.topics, initialized)
+  const topics = requested ?? namedLists(ports.topics, initialized)
   const starts = await readStarts(ports, groupId, intersect(initialized, assignmentOf(topics)))
   const ends = await readEnds(ports.lag, starts.filter(isCounted))
   const found = new Map(starts.map((start) => [`${start.topic} ${start.partition}`, describe(start, ends.get(start))]))
@@ -78,11 +78,11 @@ async function readEnds(
   starts: readonly Start[]
 ): Promise<ReadonlyMap<Start, number | undefined>> {
   if (lag === undefined) return new Map()
-  const answers = byLeader(lag, starts).map(async ([leader, own]) => {
+  const responses = byLeader(lag, starts).map(async ([leader, own]) => {
     const ends = await lag.ends(leader, own).catch(() => [])
     return own.map((start, index) => [start, ends[index]] as const)
   })
-  return new Map((await Promise.all(answers)).flat())
+  return new Map((await Promise.all(responses)).flat())
 }
 
 /** The lag is what lies between the start offset and the end and is not done (KIP-1226). */

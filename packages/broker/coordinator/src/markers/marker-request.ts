@@ -39,7 +39,7 @@ function markerOf(task: MarkerTask, topics: ReadonlyMap<string, readonly number[
 }
 
 /** Finds the error code for a marker in a response. A partition that is missing there counts as failed. */
-export function answeredCodes(response: WriteTxnMarkersResponse): (marker: Marker) => number {
+export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marker) => number {
   const codes = new Map<string, number>()
   for (const { producerId, topics } of response.markers) {
     for (const { name, partitions } of topics) {

@@ -1,8 +1,8 @@
-import { asError, type Clock, InTurns, type Logger, type Scheduler, type Timer } from '@gregor/base'
+import { asError, type Clock, TimeSlicedQueue, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import { errorInfo } from '@gregor/protocol'
 import type { WriteTxnMarkersRequestInput, WriteTxnMarkersResponse } from '@gregor/protocol/messages/write-txn-markers'
 import type { MarkerTask } from '../transaction/marker-task.ts'
-import { markerOutcome, answeredCodes, type Marker, markerRequest } from './marker-request.ts'
+import { markerOutcome, responseCodes, type Marker, markerRequest } from './marker-request.ts'
 
 /** What the marker writer needs from the cluster. */
 export interface MarkerPorts {
@@ -58,7 +58,7 @@ export class MarkerWriter {
   private readonly endings = new Map<MarkerTask, Ending>()
   private readonly destinations = new Map<number, Destination>()
   /** A response may complete hundreds of transactions, whose producers go on then. */
-  private readonly answers: InTurns<() => void>
+  private readonly answers: TimeSlicedQueue<() => void>
   /** Markers to be sent again: their partitions had no leader, or refused them. */
   private stranded: Item[] = []
   private retry: Timer | undefined
@@ -67,7 +67,7 @@ export class MarkerWriter {
 
   constructor(options: MarkerWriterOptions) {
     this.options = options
-    this.answers = new InTurns(options, (answer) => answer())
+    this.answers = new TimeSlicedQueue(options, (answer) => answer())
   }
 
   /** Markers that are not known to be written yet. */
@@ -163,7 +163,7 @@ export class MarkerWriter {
     destination.busy = true
     try {
       const response = await this.options.ports.send(broker, markerRequest(items))
-      const codeOf = answeredCodes(response)
+      const codeOf = responseCodes(response)
       for (const item of items) this.answers.add(() => this.answered(item, codeOf(item)))
     } catch (error) {
       this.options.onFailure('no answer')

@@ -52,10 +52,10 @@ export class AppendQueue<Effect> {
     let bytes = 0
     for (const append of this.waiting) {
       const { sizeBytes } = append
-      if (count > 0 && (goesAlone(append) || bytes + sizeBytes > this.batchBytesMax)) break
+      if (count > 0 && (needsOwnBatch(append) || bytes + sizeBytes > this.batchBytesMax)) break
       bytes += sizeBytes
       count++
-      if (goesAlone(append)) break
+      if (needsOwnBatch(append)) break
     }
     this.waitingBytes -= bytes
     return this.waiting.splice(0, count)
@@ -98,6 +98,6 @@ function markerBatch(
   return buildEndTransactionBatch({ type, producerId, producerEpoch, coordinatorEpoch, timestamp: nowMs })
 }
 
-function goesAlone({ transaction, marker }: PendingAppend<unknown>): boolean {
+function needsOwnBatch({ transaction, marker }: PendingAppend<unknown>): boolean {
   return transaction !== undefined || marker !== undefined
 }

@@ -2,9 +2,9 @@ import type { TimestampMs } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { UndoLog } from './undo-log.ts'
 
-declare const answeredBy: unique symbol
+declare const respondsWith: unique symbol
 /** Identifies a request that waits for its response. The type parameter is the type of that response. */
-export type RequestId<Response> = number & { readonly [answeredBy]: (response: Response) => void }
+export type RequestId<Response> = number & { readonly [respondsWith]: (response: Response) => void }
 
 /** The time of an input: monotonic for deadlines, wall clock for timestamps in records. */
 export interface Now {
@@ -32,25 +32,25 @@ export interface EndTransactionMarker {
 }
 
 /** A response that is sent once the records that it depends on are committed. */
-export interface CommittedAnswer {
+export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
   /** Makes the response that is sent instead if the log refuses the records. */
   readonly failure: (errorCode: number) => unknown
 }
 
-export function committedAnswer<Response>(
+export function committedResponse<Response>(
   request: RequestId<Response>,
   response: Response,
   failure: (errorCode: number) => Response
-): CommittedAnswer {
+): CommittedResponse {
   return { request, response, failure }
 }
 
 /** What happens after an append: the response and the future of Kafka's CoordinatorResult. */
 export interface Completion<Effect> {
   /** A core may add answers that depend on the same records until the append is complete. */
-  readonly answers: readonly CommittedAnswer[]
+  readonly answers: readonly CommittedResponse[]
   /**
    * Runs after the answers, with 0 if the records are committed. After an error they are already rolled back, unless
    * the leader's log has them and may still commit them.

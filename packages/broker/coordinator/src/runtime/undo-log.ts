@@ -41,7 +41,10 @@ export class UndoLog {
 
   /** Makes all changes before `position` final. */
   commit(position: number): void {
-    invariant(position <= this.position, 'only changes that were made can be committed', { position, end: this.position })
+    invariant(position <= this.position, 'only changes that were made can be committed', {
+      position,
+      end: this.position
+    })
     if (position <= this.first) return
     for (const { map, key } of this.changes.splice(0, position - this.first)) map.commitOldest(key)
     this.first = position

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
-import { committedAnswer } from '../runtime/core.ts'
-import { transactionAppendError } from './answers.ts'
+import { committedResponse } from '../runtime/core.ts'
+import { transactionAppendError } from './responses.ts'
 import type { TransactionContext } from './context.ts'
 import { deadlineOf, armTimeouts } from './deadlines.ts'
 import type { AddPartitionsInput, VerifyPartitionsInput } from './inputs.ts'
@@ -30,7 +30,7 @@ export function addPartitions(context: TransactionContext, input: AddPartitionsI
   if (inLog) return context.respond(requestId, ErrorCode.NONE)
   const value = withPartitions(transaction, { added: topics, clientVersion, nowMs: context.now.wallMs })
   context.append(transactionalId, value, {
-    answers: [committedAnswer(requestId, ErrorCode.NONE, transactionAppendError)]
+    answers: [committedResponse(requestId, ErrorCode.NONE, transactionAppendError)]
   })
   deadlineOf(context, transactionalId, value)
   armTimeouts(context)

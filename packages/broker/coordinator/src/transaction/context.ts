@@ -1,5 +1,5 @@
 import type { RelocationCoreOptions } from '../relocation/inputs.ts'
-import type { CommittedAnswer, Completion, Effect, Now, RequestId } from '../runtime/core.ts'
+import type { CommittedResponse, Completion, Effect, Now, RequestId } from '../runtime/core.ts'
 import type { TransactionEvent } from './events.ts'
 import type { TransactionInput } from './inputs.ts'
 import type { TransactionMetadata } from './metadata.ts'
@@ -20,7 +20,7 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
 
 /** What happens after an append: first the answers, then `whenComplete`, with 0 if the record is committed. */
 interface TransactionCompletion {
-  readonly answers?: readonly CommittedAnswer[]
+  readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void
 }
 

@@ -1,7 +1,7 @@
 import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import type { CommittedAnswer } from '../runtime/core.ts'
-import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './answers.ts'
+import type { CommittedResponse } from '../runtime/core.ts'
+import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './responses.ts'
 import type { TransactionContext } from './context.ts'
 import { armTimeouts } from './deadlines.ts'
 import { bumpsEpochs, decideEnd, needsNextProducer } from './end-decision.ts'
@@ -29,14 +29,14 @@ export function endTransaction(context: TransactionContext, input: EndInput): vo
     nextProducerId: needsNext ? freshProducerId! : NONE,
     nowMs: context.now.wallMs
   })
-  const answer = bumpsEpochs(clientVersion) ? acceptedProducer(identityAfter(value)) : refusedProducer(ErrorCode.NONE)
-  return appendPrepared(context, transactionalId, { value, answers: [committedProducer(requestId, answer)] })
+  const response = bumpsEpochs(clientVersion) ? acceptedProducer(identityAfter(value)) : refusedProducer(ErrorCode.NONE)
+  return appendPrepared(context, transactionalId, { value, answers: [committedProducer(requestId, response)] })
 }
 
 /** A repeated request gets the same answer as the first one. */
 function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata | undefined, input: EndInput) {
-  const tells = errorCode === ErrorCode.NONE && transaction !== undefined && bumpsEpochs(input.clientVersion)
-  return tells ? acceptedProducer(transaction) : refusedProducer(errorCode)
+  const reports = errorCode === ErrorCode.NONE && transaction !== undefined && bumpsEpochs(input.clientVersion)
+  return reports ? acceptedProducer(transaction) : refusedProducer(errorCode)
 }
 
 /**
@@ -51,7 +51,7 @@ export function prepareFencingAbort(
     readonly transaction: TransactionMetadata
     readonly freshProducerId: number | undefined
     readonly cause: Extract<TransactionEvent, { readonly type: 'aborting' }>['cause']
-    readonly answers: readonly CommittedAnswer[]
+    readonly answers: readonly CommittedResponse[]
   }
 ): void {
   const { transaction, freshProducerId, cause, answers } = options
@@ -73,7 +73,7 @@ export function prepareFencingAbort(
 function appendPrepared(
   context: TransactionContext,
   transactionalId: string,
-  { value, answers }: { readonly value: TransactionMetadata; readonly answers: readonly CommittedAnswer[] }
+  { value, answers }: { readonly value: TransactionMetadata; readonly answers: readonly CommittedResponse[] }
 ): void {
   context.append(transactionalId, value, {
     answers,

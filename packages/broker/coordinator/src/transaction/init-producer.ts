@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './answers.ts'
+import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './responses.ts'
 import type { TransactionContext } from './context.ts'
 import { armExpiry } from './deadlines.ts'
 import { prepareFencingAbort } from './end-transaction.ts'
@@ -20,17 +20,17 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
     return store(context, input, created({ producerId: freshProducerId, timeoutMs, nowMs: context.now.wallMs }))
   }
   if (isPrepared(transaction.state)) return refuse(ErrorCode.CONCURRENT_TRANSACTIONS)
-  if (!mayGoOn(transaction, input)) return refuse(ErrorCode.PRODUCER_FENCED)
+  if (!canContinue(transaction, input)) return refuse(ErrorCode.PRODUCER_FENCED)
   if (transaction.state === TransactionState.ongoing) {
     if (isExhausted(transaction.producerEpoch) && freshProducerId === undefined) {
       return context.respond(requestId, NEEDS_PRODUCER_ID)
     }
-    const answer = refusedProducer(ErrorCode.CONCURRENT_TRANSACTIONS)
+    const response = refusedProducer(ErrorCode.CONCURRENT_TRANSACTIONS)
     return prepareFencingAbort(context, transactionalId, {
       transaction,
       freshProducerId,
       cause: 'a new instance of the producer',
-      answers: [committedProducer(requestId, answer)]
+      answers: [committedProducer(requestId, response)]
     })
   }
   if (rotates(transaction, input)) return rotate(context, input, transaction)
@@ -44,7 +44,7 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
  * A producer that names its id must have the current one, or the previous one if its epochs ran out. In the latter case
  * it repeats a request whose answer was lost (KIP-360).
  */
-function mayGoOn(transaction: TransactionMetadata, { expected }: InitInput): boolean {
+function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {
   if (expected === undefined || expected.producerId === transaction.producerId) return true
   return expected.producerId === transaction.previousProducerId && isExhausted(expected.producerEpoch)
 }

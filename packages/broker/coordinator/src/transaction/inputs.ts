@@ -3,7 +3,7 @@ import type { TransactionState as ListedTransaction } from '@gregor/protocol/mes
 import type { TransactionState as DescribedTransaction } from '@gregor/protocol/messages/describe-transactions'
 import type { RelocationInput } from '../relocation/inputs.ts'
 import type { RequestId } from '../runtime/core.ts'
-import type { NeedsProducerId, ProducerAnswer } from './answers.ts'
+import type { NeedsProducerId, ProducerResponse } from './responses.ts'
 import type { MarkerTask } from './marker-task.ts'
 import type { TransactionVersion } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
@@ -18,7 +18,7 @@ export interface ProducerClaim {
 
 export interface InitInput {
   readonly type: 'init'
-  readonly requestId: RequestId<ProducerAnswer | NeedsProducerId>
+  readonly requestId: RequestId<ProducerResponse | NeedsProducerId>
   readonly transactionalId: string
   readonly timeoutMs: number
   /** The id and epoch that the producer has and continues with (KIP-360). */
@@ -43,7 +43,7 @@ export interface VerifyPartitionsInput extends ProducerClaim {
 
 export interface EndInput extends ProducerClaim {
   readonly type: 'end'
-  readonly requestId: RequestId<ProducerAnswer | NeedsProducerId>
+  readonly requestId: RequestId<ProducerResponse | NeedsProducerId>
   readonly commit: boolean
   readonly clientVersion: TransactionVersion
   readonly freshProducerId: number | undefined

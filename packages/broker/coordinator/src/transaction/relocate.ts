@@ -1,7 +1,7 @@
 // Moves a transactional id from the partition in which Kafka left it to its own partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED, type Misplaced, type RelocationInput } from '../relocation/inputs.ts'
-import { committedAnswer } from '../runtime/core.ts'
+import { committedResponse } from '../runtime/core.ts'
 import type { TransactionContext } from './context.ts'
 import { armExpiry, armTimeouts } from './deadlines.ts'
 import { prepareFencingAbort } from './end-transaction.ts'
@@ -45,7 +45,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
       isAwaited: isUndecided && !isKnown
     })
   }
-  context.append(key, value, { answers: [committedAnswer<Adoption | number>(requestId, COPIED, (code) => code)] })
+  context.append(key, value, { answers: [committedResponse<Adoption | number>(requestId, COPIED, (code) => code)] })
   if (value.state === TransactionState.ongoing) armTimeouts(context)
   armExpiry(context)
 }
@@ -54,7 +54,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
 export function releaseId(context: TransactionContext, { requestId, key, isSuperseded }: InputOf<'release'>): void {
   if (!isAtRest(context, key)) return context.respond(requestId, ErrorCode.NONE)
   const transaction = context.state.transactions.get(key)!
-  const answers = [committedAnswer(requestId, ErrorCode.NONE, (code) => code)]
+  const answers = [committedResponse(requestId, ErrorCode.NONE, (code) => code)]
   if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { answers })
   // No producer continues with this record, so it needs no further producer id.
   const cause = 'a new instance of the producer'

@@ -5,7 +5,7 @@ import { StoryConsumer, withTopics } from '../support/consumer.ts'
 import { GroupStory } from '../support/group-story.ts'
 
 /** The events in short form, without their times. */
-const told = (story: GroupStory): string[] =>
+const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
 test('tells who joined a classic group, why it rebalanced, and who left with which offsets', () => {
@@ -15,7 +15,7 @@ test('tells who joined a classic group, why it rebalanced, and who left with whi
   member.commitError(story, 7)
   story.leave({ memberId: member.memberId, reason: 'scaling down' })
   const { memberId } = member
-  expect(told(story)).toEqual([
+  expect(reported(story)).toEqual([
     `0 joined ${memberId}: using the classic protocol`,
     `0 rebalance -: new member ${memberId}`,
     `1 generation -: 1 member, led by ${memberId}, eager`,
@@ -46,7 +46,7 @@ test('tells of a consumer group: assignments, time-outs, instances that are repl
   const second = new StoryConsumer('b', { instanceId: 'i' })
   second.join(story)
   story.advance(45_000)
-  const events = told(story).slice(3)
+  const events = reported(story).slice(3)
   expect(events).toEqual([
     '1 joined a: using the consumer protocol',
     '2 assigned -: 2 members, uniform',
@@ -66,7 +66,7 @@ test('says so when the log refuses what was told', () => {
   story.holdAppends()
   story.consumerHeartbeat({ memberId: 'a', memberEpoch: -1 })
   story.refuse()
-  expect(told(story).slice(-3)).toEqual([
+  expect(reported(story).slice(-3)).toEqual([
     '1 left a: left',
     '2 empty -: no members',
     `1 refused -: the log rejected the last change (error ${ErrorCode.COORDINATOR_NOT_AVAILABLE}), which was rolled back`
@@ -80,7 +80,7 @@ test('group.history.events: keeps the newest events of a group, and nothing of o
     member.join(story)
     member.leave(story)
   }
-  expect(told(story)).toEqual([
+  expect(reported(story)).toEqual([
     '4 joined a: using the consumer protocol',
     '5 assigned -: 1 member, uniform',
     '5 left a: left',

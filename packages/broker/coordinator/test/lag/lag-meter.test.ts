@@ -24,17 +24,17 @@ const group = (name: string, ...offsets: readonly number[]): GroupPositions => (
 })
 
 /** Partitions 0 and 1 end at offset 10. Brokers 1 and 2 lead them. One record was written each second. */
-function ports(asked: string[] = []): LagPorts {
+function ports(requested: string[] = []): LagPorts {
   return {
     leaderOf: (_topic, partition) => (partition < 2 ? partition + 1 : undefined),
     stableEnds: (broker, partitions) => {
-      asked.push(`ends at ${broker}`)
+      requested.push(`ends at ${broker}`)
       return Promise.resolve(partitions.map(() => 10))
     },
     ends: () => Promise.reject(new Error('The metrics end at the last stable offsets')),
     retentionMs: (topic) => (topic === 'kept' ? Infinity : 20_000),
     timestampAt: (broker, { offset }) => {
-      asked.push(`time of ${offset} at ${broker}`)
+      requested.push(`time of ${offset} at ${broker}`)
       return Promise.resolve(nowMs - (10 - offset) * 1000)
     }
   }
@@ -61,8 +61,8 @@ function meter(
 }
 
 test('records add up over partitions, and the worst partition counts in time', async () => {
-  const asked: string[] = []
-  const { lag, shown } = meter([group('a', 7, 4, 1), group('b', 10)], { ports: ports(asked) })
+  const requested: string[] = []
+  const { lag, shown } = meter([group('a', 7, 4, 1), group('b', 10)], { ports: ports(requested) })
   await lag.refresh()
   expect(Object.fromEntries(shown.values)).toEqual({
     'gregor_group_lag_records a': 9,
@@ -72,7 +72,7 @@ test('records add up over partitions, and the worst partition counts in time', a
     gregor_group_lag_groups_left_out: 0
   })
   // Each leader is asked once, and for a timestamp only if a group lags there.
-  expect(asked.sort()).toEqual(['ends at 1', 'ends at 2', 'time of 4 at 2', 'time of 7 at 1'])
+  expect(requested.sort()).toEqual(['ends at 1', 'ends at 2', 'time of 4 at 2', 'time of 7 at 1'])
 })
 
 test('group.lag.metrics.groups.max: groups beyond it are only counted, and those that are gone show nothing more', async () => {
@@ -90,15 +90,15 @@ test('group.lag.metrics.groups.max: groups beyond it are only counted, and those
 })
 
 test('a leader that does not answer hides only its own partitions, and scrapes meanwhile ask nobody', async () => {
-  const asked: string[] = []
-  let answer: (ends: readonly number[]) => void = () => {}
+  const requested: string[] = []
+  let response: (ends: readonly number[]) => void = () => {}
   const slow: LagPorts = {
-    ...ports(asked),
+    ...ports(requested),
     stableEnds: (broker) => {
-      asked.push(`ends at ${broker}`)
+      requested.push(`ends at ${broker}`)
       if (broker === 1) return Promise.reject(new Error('away'))
       return new Promise((resolve) => {
-        answer = resolve
+        response = resolve
       })
     }
   }
@@ -106,8 +106,8 @@ test('a leader that does not answer hides only its own partitions, and scrapes m
   const first = lag.refresh()
   await new Promise(setImmediate)
   await lag.refresh()
-  expect(asked.sort()).toEqual(['ends at 1', 'ends at 2'])
-  answer([10])
+  expect(requested.sort()).toEqual(['ends at 1', 'ends at 2'])
+  response([10])
   await first
   expect(shown.values.get('gregor_group_lag_records a')).toBe(6)
 })

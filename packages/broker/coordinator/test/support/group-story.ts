@@ -314,11 +314,11 @@ export class GroupStory {
     return this.#fetchOffsets('g', topics)[`${topic}-${partition}`]
   }
 
-  #fetchOffsets(groupId: string, asked: OffsetFetchInput['group']['topics']): Readonly<Record<string, number>> {
+  #fetchOffsets(groupId: string, requested: OffsetFetchInput['group']['topics']): Readonly<Record<string, number>> {
     const { topics } = this.ask<OffsetFetchResponseGroup>((requestId) => ({
       type: 'offset-fetch',
       requestId,
-      group: { groupId, memberId: null, memberEpoch: -1, topics: asked },
+      group: { groupId, memberId: null, memberEpoch: -1, topics: requested },
       requireStable: false
     })).response!
     return Object.fromEntries(

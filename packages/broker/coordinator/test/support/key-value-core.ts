@@ -1,5 +1,5 @@
 import {
-  committedAnswer,
+  committedResponse,
   type Effect,
   type RecordCodec,
   type RequestId,
@@ -54,7 +54,7 @@ export class KeyValueCore implements ShardCore<KeyValue, KeyValueInput, string> 
       case 'put': {
         const { request, key, value } = input
         const before = this.map.get(key)
-        const answer = committedAnswer(request, { before, errorCode: 0 }, (errorCode) => ({ before, errorCode }))
+        const answer = committedResponse(request, { before, errorCode: 0 }, (errorCode) => ({ before, errorCode }))
         return [{ type: 'append', records: [{ key, value }], completion: { answers: [answer] } }]
       }
       case 'read':

@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { TransactionState as DescribedTransaction } from '@gregor/protocol/messages/describe-transactions'
 import type { TransactionState as ListedTransaction } from '@gregor/protocol/messages/list-transactions'
 import { complete, type Completion, type Now, type RequestId } from '../../src/runtime/core.ts'
-import type { NeedsProducerId, ProducerAnswer } from '../../src/transaction/answers.ts'
+import type { NeedsProducerId, ProducerResponse } from '../../src/transaction/responses.ts'
 import type { TransactionEffect } from '../../src/transaction/context.ts'
 import type { TransactionEvent } from '../../src/transaction/events.ts'
 import type { InitInput, TransactionInput } from '../../src/transaction/inputs.ts'
@@ -163,7 +163,7 @@ export class TransactionStory {
   }
 
   /** Sends InitProducerId. If the core asks for a new producer id, it gets one, as from the real coordinator. */
-  init(request: Partial<Pick<InitInput, 'timeoutMs' | 'expected' | 'transactionalId'>> = {}): Answer<ProducerAnswer> {
+  init(request: Partial<Pick<InitInput, 'timeoutMs' | 'expected' | 'transactionalId'>> = {}): Answer<ProducerResponse> {
     return this.withProducerId((requestId, freshProducerId) => ({
       type: 'init',
       requestId,
@@ -204,7 +204,11 @@ export class TransactionStory {
   }
 
   /** Sends EndTxn like a producer with transaction.version 2. */
-  end(producer: Producer, outcome: 'commit' | 'abort', clientVersion: TransactionVersion = V2): Answer<ProducerAnswer> {
+  end(
+    producer: Producer,
+    outcome: 'commit' | 'abort',
+    clientVersion: TransactionVersion = V2
+  ): Answer<ProducerResponse> {
     return this.withProducerId((requestId, freshProducerId) => ({
       type: 'end',
       requestId,
@@ -256,14 +260,14 @@ export class TransactionStory {
 
   private withProducerId(
     input: (
-      requestId: RequestId<ProducerAnswer | NeedsProducerId>,
+      requestId: RequestId<ProducerResponse | NeedsProducerId>,
       freshProducerId: number | undefined
     ) => TransactionInput
-  ): Answer<ProducerAnswer> {
-    const first = this.ask<ProducerAnswer | NeedsProducerId>((requestId) => input(requestId, undefined))
-    if (first.response !== 'needs-producer-id') return first as Answer<ProducerAnswer>
+  ): Answer<ProducerResponse> {
+    const first = this.ask<ProducerResponse | NeedsProducerId>((requestId) => input(requestId, undefined))
+    if (first.response !== 'needs-producer-id') return first as Answer<ProducerResponse>
     const fresh = this.takeProducerId()
-    return this.ask((requestId) => input(requestId as RequestId<ProducerAnswer | NeedsProducerId>, fresh))
+    return this.ask((requestId) => input(requestId as RequestId<ProducerResponse | NeedsProducerId>, fresh))
   }
 
   private takeProducerId(): number {

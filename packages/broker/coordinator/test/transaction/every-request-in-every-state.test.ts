@@ -81,9 +81,9 @@ const [header, ...rows] = TABLE.trim()
   .split('\n')
   .map((line) => line.split('|').map((cell) => cell.trim()))
 const states = header!.slice(1)
-const cells = rows.flatMap(([asked, ...answers]): Cell[] => {
-  const [request, claim] = asked!.split(/ {2,}|(?<=v\d (?:commit|abort)) /) as [string, string]
-  return answers.map((expected, index) => ({ request, claim, state: states[index]!, expected }))
+const cells = rows.flatMap(([requested, ...responses]): Cell[] => {
+  const [request, claim] = requested!.split(/ {2,}|(?<=v\d (?:commit|abort)) /) as [string, string]
+  return responses.map((expected, index) => ({ request, claim, state: states[index]!, expected }))
 })
 
 /** A transactional id in the given state, with earlier epochs, and with partition a-0 in its transaction. */
@@ -137,13 +137,13 @@ describe('every request in every state', () => {
       claims.map((claim) => `${request} ${claim}`)
     )
     const inits = ['none', ...claims].map((claim) => `InitProducerId ${claim}`)
-    expect(rows.map(([asked]) => asked!.replaceAll(/ +/g, ' '))).toEqual([...withClaim, ...inits])
+    expect(rows.map(([requested]) => requested!.replaceAll(/ +/g, ' '))).toEqual([...withClaim, ...inits])
   })
 
-  test.each(rows.map(([asked]) => asked!.replaceAll(/ +/g, ' ')))('%s', (asked) => {
-    const row = cells.filter(({ request, claim }) => `${request} ${claim}` === asked)
+  test.each(rows.map(([requested]) => requested!.replaceAll(/ +/g, ' ')))('%s', (requested) => {
+    const row = cells.filter(({ request, claim }) => `${request} ${claim}` === requested)
     expect(row.length).toBe(states.length)
-    const answers = row.map((cell) => `${cell.state}: ${answerTo(cell)}`)
-    expect(answers).toEqual(row.map(({ state, expected }) => `${state}: ${expected}`))
+    const responses = row.map((cell) => `${cell.state}: ${answerTo(cell)}`)
+    expect(responses).toEqual(row.map(({ state, expected }) => `${state}: ${expected}`))
   })
 })

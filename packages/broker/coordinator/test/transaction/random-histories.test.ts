@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
-import type { ProducerAnswer } from '../../src/transaction/answers.ts'
+import type { ProducerResponse } from '../../src/transaction/responses.ts'
 import { TransactionVersion } from '../../src/transaction/metadata.ts'
 import type { TransactionRecord } from '../../src/transaction/record-codec.ts'
 import { TransactionState } from '../../src/transaction/states.ts'
@@ -37,7 +37,8 @@ class History {
   readonly producers: Producer[] = []
   /** The confirmed outcomes, by the producer id and epoch of the request. */
   readonly confirmed = new Map<string, 'commit' | 'abort'>()
-  private asked: { readonly answer: Answer<ProducerAnswer>; readonly heard: (answer: ProducerAnswer) => void }[] = []
+  private asked: { readonly answer: Answer<ProducerResponse>; readonly heard: (answer: ProducerResponse) => void }[] =
+    []
 
   constructor(seed: number) {
     this.random = chance(seed)
@@ -110,7 +111,7 @@ class History {
     this.story = this.story.failover({ epoch: ++this.epoch, all: this.random(2) === 0 })
   }
 
-  private ask(answer: Answer<ProducerAnswer>, heard: (answer: ProducerAnswer) => void): void {
+  private ask(answer: Answer<ProducerResponse>, heard: (answer: ProducerResponse) => void): void {
     this.asked.push({ answer, heard })
   }
 

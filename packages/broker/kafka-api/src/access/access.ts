@@ -49,7 +49,7 @@ export function anyone<Request, ResponseInput>(): Access<Request, ResponseInput>
 }
 
 /** Lets the handler answer, unless there is a reason to refuse the whole request. */
-export function passOrRefuse<Request, ResponseInput>(
+export function proceedOrReject<Request, ResponseInput>(
   { request, proceed, refuse }: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   refusal: Failure | undefined
 ): Answer<ResponseInput> {
@@ -65,7 +65,7 @@ export function onCluster<Request, ResponseInput>(
     guard: (call) => {
       const { client } = call
       const others = rights.slice(0, -1)
-      return passOrRefuse(call, others.some((right) => client.has(right)) ? undefined : client.check(rights.at(-1)!))
+      return proceedOrReject(call, others.some((right) => client.has(right)) ? undefined : client.check(rights.at(-1)!))
     }
   }
 }
@@ -78,7 +78,7 @@ export function onOne<Request, RequestInput, Response, ResponseInput>(
 ): Access<Request, ResponseInput> {
   return {
     needs: [{ rights: [right] }],
-    guard: (call) => passOrRefuse(call, call.client.check(right, nameOf(call.request)))
+    guard: (call) => proceedOrReject(call, call.client.check(right, nameOf(call.request)))
   }
 }
 

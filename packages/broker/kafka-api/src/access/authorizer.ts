@@ -61,7 +61,8 @@ export class Authorizer {
     const hosts = new Set(acls.map(({ host }) => host))
     for (const host of hosts) {
       const problem = this.#checkedHosts.has(host) ? undefined : hostProblem(host)
-      if (problem !== undefined) this.#logger.warn({ host }, `An ACL can never match. ${problem}. See: gregor acls list`)
+      if (problem !== undefined)
+        this.#logger.warn({ host }, `An ACL can never match. ${problem}. See: gregor acls list`)
     }
     this.#checkedHosts = hosts
     return new AclRules(acls, this.#defaults)

@@ -9,7 +9,7 @@ import type { Right, Rights } from './rights.ts'
 /** Remembered decisions of one connection; when there are more, it starts again. */
 const DECISIONS_MAX = 1000
 /** A right that a connection keeps using is noted this often. */
-const NOTE_EVERY_MS = 60_000
+const RECORD_EVERY_MS = 60_000
 
 interface ClientRightsOptions {
   readonly rules: AclRules
@@ -17,9 +17,9 @@ interface ClientRightsOptions {
   readonly uses: RecentUses
 }
 
-interface Remembered {
+interface CachedDecision {
   readonly allowed: boolean
-  notedAtMs: number
+  recordedAtMs: number
 }
 
 /** What the client of one connection may do. Decisions are remembered, so an instance is valid for one set of rules. */
@@ -32,7 +32,7 @@ export class ClientRights {
   readonly #connection: ClientConnection
   readonly #audit: AuditLog
   readonly #uses: RecentUses
-  readonly #decisions = new Map<Right, Map<string, Remembered>>()
+  readonly #decisions = new Map<Right, Map<string, CachedDecision>>()
   #count = 0
 
   constructor(connection: ClientConnection, { rules, audit, uses }: ClientRightsOptions) {
@@ -49,8 +49,8 @@ export class ClientRights {
     const decision = this.#decisions.get(right)?.get(name) ?? this.#remember(right, name)
     if (!decision.allowed) return false
     const atMs = this.askedAtMs
-    if (atMs - decision.notedAtMs >= NOTE_EVERY_MS) {
-      decision.notedAtMs = atMs
+    if (atMs - decision.recordedAtMs >= RECORD_EVERY_MS) {
+      decision.recordedAtMs = atMs
       this.#uses.note({ principal: this.principal, host: this.#host, right, name, atMs })
     }
     return true
@@ -90,7 +90,7 @@ export class ClientRights {
     }
   }
 
-  #remember(right: Right, name: string): Remembered {
+  #remember(right: Right, name: string): CachedDecision {
     if (this.#count++ === DECISIONS_MAX) {
       this.#decisions.clear()
       this.#count = 1
@@ -98,9 +98,9 @@ export class ClientRights {
     let byName = this.#decisions.get(right)
     if (byName === undefined) this.#decisions.set(right, (byName = new Map()))
     const decision = this.#decide(right, name)
-    const remembered = { allowed: decision.allowed, notedAtMs: -Infinity }
+    const remembered = { allowed: decision.allowed, recordedAtMs: -Infinity }
     byName.set(name, remembered)
-    if (!decision.allowed) this.#tell(right, name, decision)
+    if (!decision.allowed) this.#logDenial(right, name, decision)
     return remembered
   }
 
@@ -108,7 +108,7 @@ export class ClientRights {
     return this.rules.decide({ principal: this.principal, host: this.#host }, right, name)
   }
 
-  #tell(right: Right, name: string, { rule }: AclDecision): void {
+  #logDenial(right: Right, name: string, { rule }: AclDecision): void {
     const { principal } = this
     const resource = `${right.resource} ${name}`
     const remedy = typeof rule === 'string' ? allowCommand({ principal, right, name }) : denyingText(rule)

@@ -10,12 +10,12 @@ const loggerName = 'gregor.audit'
 const CHANGES_MAX = 1000
 
 /** Where lines go besides the log. */
-interface OtherPlace {
+interface AuditSink {
   add(fields: object, message: string): void
 }
 
 /** Who wanted to do what. */
-export interface Act {
+export interface AuditEvent {
   /** Type and name: 'User:alice'. For a refused login that is the name that the client gave. */
   readonly principal: string
   readonly address: string
@@ -36,7 +36,7 @@ export function actor({
   remoteAddress: address,
   remotePort: port,
   listener
-}: Client): Pick<Act, 'principal' | 'address' | 'port' | 'listener'> {
+}: Client): Pick<AuditEvent, 'principal' | 'address' | 'port' | 'listener'> {
   return { principal, address, port, listener }
 }
 
@@ -53,7 +53,7 @@ export class AuditLog {
   }: {
     readonly loggers: LoggerTree
     readonly clock: Clock
-    readonly topic?: OtherPlace | undefined
+    readonly topic?: AuditSink | undefined
   }) {
     const own = loggers.of(loggerName).child({ logger: loggerName })
     const logger = topic === undefined ? own : alsoTo(topic, own)
@@ -62,7 +62,7 @@ export class AuditLog {
   }
 
   /** `kind`: one line a second is enough for all refusals that are alike. */
-  refused(kind: string, act: Act, message: string): void {
+  refused(kind: string, act: AuditEvent, message: string): void {
     this.#refusals.warn(kind, { ...act, outcome: 'refused' }, message)
   }
 
@@ -72,7 +72,7 @@ export class AuditLog {
   }
 
   /** `errorCode`: why nothing has changed. */
-  changed(act: Act, errorCode: number): void {
+  changed(act: AuditEvent, errorCode: number): void {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
@@ -82,7 +82,7 @@ export class AuditLog {
   }
 }
 
-function alsoTo(topic: OtherPlace, logger: Logger): Pick<Logger, 'info' | 'warn' | 'error' | 'debug'> {
+function alsoTo(topic: AuditSink, logger: Logger): Pick<Logger, 'info' | 'warn' | 'error' | 'debug'> {
   const both =
     (level: 'info' | 'warn' | 'error') =>
     (fields: object, message: string): void => {

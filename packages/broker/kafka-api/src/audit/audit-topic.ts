@@ -27,7 +27,7 @@ const DELAY_MS = 200
 /** Of one batch: half of what topics accept by default. */
 const BATCH_BYTES_MAX = 500_000
 /** When the topic cannot be written. */
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 /** More lines than this do not wait: the log has them all. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
@@ -97,7 +97,7 @@ export class AuditTopic {
     } catch (error) {
       this.#waiting = [...lines, ...this.#waiting]
       this.#keepNewest()
-      nextMs = AGAIN_MS
+      nextMs = RETRY_MS
       this.#tell(asError(error).message)
     }
     this.#sending = undefined
@@ -127,6 +127,9 @@ export class AuditTopic {
     }
     const lost = this.#lost
     this.#lost = 0
-    logger.info({ topic, lost }, `audit entries are being written to ${topic} again. Any missing entries are in the broker log`)
+    logger.info(
+      { topic, lost },
+      `audit entries are being written to ${topic} again. Any missing entries are in the broker log`
+    )
   }
 }

@@ -13,7 +13,7 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
   const { api, handler } = served
   const describe = describedChanges.get(api.key)
   if (describe === undefined) return served
-  const tell = (request: unknown, response: unknown, { connection }: RequestContext): void => {
+  const report = (request: unknown, response: unknown, { connection }: RequestContext): void => {
     if ((request as { readonly validateOnly?: boolean }).validateOnly === true) return
     for (const { errorCode = 0, ...change } of describe(request, response)) {
       audit.changed({ ...actor(connection), operation: api.name, ...change }, errorCode)
@@ -22,12 +22,16 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
   const handle = async (request: unknown, context: RequestContext): Promise<unknown> => {
     try {
       const response = await handler.handle(request, context)
-      tell(request, response, context)
+      report(request, response, context)
       return response
     } catch (error) {
       // No answer of the controller, for example: the change may have been made nevertheless.
       if (error instanceof ProtocolError && handler.failed !== undefined) {
-        tell(request, handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context), context)
+        report(
+          request,
+          handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context),
+          context
+        )
       }
       throw error
     }

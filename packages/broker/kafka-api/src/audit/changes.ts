@@ -25,9 +25,9 @@ import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
-import type { Act } from './audit-log.ts'
+import type { AuditEvent } from './audit-log.ts'
 
-interface Change extends Pick<Act, 'resource' | 'details'> {
+interface Change extends Pick<AuditEvent, 'resource' | 'details'> {
   readonly errorCode?: number | undefined
 }
 

@@ -4,7 +4,7 @@ import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } fro
 import type { ReadUrl } from './sasl-mechanism.ts'
 
 /** Kafka's limits. Without them, anybody could make the broker ask the provider all the time, with names of keys that do not exist. */
-const ASK_AGAIN_MS = 60_000
+const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000
 
@@ -50,7 +50,7 @@ export class ProviderKeys {
     try {
       return await this.#known(header, token)
     } catch (error) {
-      if (!(error instanceof errors.JWKSNoMatchingKey) || !this.#mayAskFor(kid)) throw error
+      if (!(error instanceof errors.JWKSNoMatchingKey) || !this.#mayReloadFor(kid)) throw error
       await this.#read()
       return this.#known(header, token)
     }
@@ -61,10 +61,10 @@ export class ProviderKeys {
     throw new Error(`the identity provider's keys cannot be read: ${this.#problem}`)
   }
 
-  #mayAskFor(kid = ''): boolean {
+  #mayReloadFor(kid = ''): boolean {
     if (kid.length > KEY_ID_LENGTH_MAX) return false
     const nowMs = this.#options.clock.monotonicMs()
-    for (const [asked, atMs] of this.#asked) if (nowMs - atMs >= ASK_AGAIN_MS) this.#asked.delete(asked)
+    for (const [requested, atMs] of this.#asked) if (nowMs - atMs >= RELOAD_INTERVAL_MS) this.#asked.delete(requested)
     if (this.#asked.has(kid) || this.#asked.size >= UNKNOWN_KEYS_MAX) return false
     this.#asked.set(kid, nowMs)
     return true
@@ -99,7 +99,8 @@ export class ProviderKeys {
   #fail(problem: string): void {
     if (problem === this.#problem || this.#stopped.signal.aborted) return
     this.#problem = problem
-    const effect = this.#keys === undefined ? 'no client can log in with OAUTHBEARER' : 'the previous keys remain in use'
+    const effect =
+      this.#keys === undefined ? 'no client can log in with OAUTHBEARER' : 'the previous keys remain in use'
     this.#options.logger.error({}, `the identity provider's keys cannot be read, so ${effect}: ${problem}`)
   }
 }

@@ -57,7 +57,7 @@ export class SaslAuthenticator implements RequestServer {
 
   /** A naked token may be as short as a password. */
   get frameBytesMin(): number {
-    return this.#options.session.awaitsNakedToken ? 0 : REQUEST_BYTES_MIN
+    return this.#options.session.awaitsRawToken ? 0 : REQUEST_BYTES_MIN
   }
 
   /** Undefined after the login: as large as everywhere. */
@@ -68,7 +68,7 @@ export class SaslAuthenticator implements RequestServer {
 
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest {
     const { session, dispatcher, clock } = this.#options
-    if (session.awaitsNakedToken) return this.#logsIn({ run: () => this.#answerNaked(frame) }, origin)
+    if (session.awaitsRawToken) return this.#logsIn({ run: () => this.#respondToRawToken(frame) }, origin)
     const apiKey = frame.readInt16BE(0)
     if (LOGIN_KEYS.has(apiKey)) return this.#logsIn(dispatcher.prepare(frame, origin), origin)
     if (apiKey === ApiKey.ApiVersions || session.serves(clock.monotonicMs())) return dispatcher.prepare(frame, origin)
@@ -115,7 +115,7 @@ export class SaslAuthenticator implements RequestServer {
   }
 
   /** After SaslHandshake v0: a failure is a closed connection. */
-  async #answerNaked(token: Buffer): Promise<ResponseFrame> {
+  async #respondToRawToken(token: Buffer): Promise<ResponseFrame> {
     const { session, clock } = this.#options
     const { authBytes } = await session.authenticate(token, clock)
     if (session.ending !== undefined) return undefined

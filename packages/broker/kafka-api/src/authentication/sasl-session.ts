@@ -5,7 +5,7 @@ import type { WatchRevocation } from './revocations.ts'
 import type { SaslExchange, SaslMechanism, SaslStep } from './sasl-mechanism.ts'
 
 /** The answer to a token of the client, in the terms of SaslAuthenticate. */
-export interface TokenAnswer {
+export interface TokenResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly authBytes: Buffer
@@ -77,7 +77,7 @@ export class SaslSession {
   }
 
   /** Whether the next frame is a token without a request around it. */
-  get awaitsNakedToken(): boolean {
+  get awaitsRawToken(): boolean {
     return this.#step.at === 'exchange' && this.#step.naked
   }
 
@@ -95,7 +95,7 @@ export class SaslSession {
       this.#end('sent SaslHandshake while it was logging in')
       return outOfOrder
     }
-    if (step.at === 'authenticated' && !this.#mayLogInAgain(nowMs)) return outOfOrder
+    if (step.at === 'authenticated' && !this.#mayReauthenticate(nowMs)) return outOfOrder
     const mechanism = this.#mechanisms.find((candidate) => candidate.name === name)
     if (this.#login !== undefined && mechanism !== this.#login.mechanism) {
       this.#end(`tried to re-authenticate with ${quoted(name)} after logging in with ${this.#login.mechanism.name}`)
@@ -113,23 +113,23 @@ export class SaslSession {
   }
 
   /** SaslAuthenticate, or a naked token: the client answers its mechanism. */
-  async authenticate(token: Buffer, clock: Pick<Clock, 'monotonicMs'>): Promise<TokenAnswer> {
+  async authenticate(token: Buffer, clock: Pick<Clock, 'monotonicMs'>): Promise<TokenResponse> {
     const step = this.#step
     if (step.at !== 'exchange') {
       const why = 'SaslAuthenticate must follow SaslHandshake'
       if (step.at !== 'authenticated') this.#end('sent SaslAuthenticate without SaslHandshake')
-      return answer({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage: why })
+      return response({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage: why })
     }
     const result = this.#sameUser(await step.respond(token))
     switch (result.type) {
       case 'challenge':
-        return answer({ authBytes: result.message })
+        return response({ authBytes: result.message })
       case 'refused': {
         const who = result.user === undefined ? '' : ` as ${quoted(result.user)}`
         this.#refusedUser = result.user
         this.#end(`could not log in${who} with ${step.mechanism.name}: ${result.why}`)
         const errorMessage = `Authentication failed: ${result.why}`
-        return answer({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage })
+        return response({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage })
       }
       case 'authenticated': {
         const { mechanism } = step
@@ -146,7 +146,7 @@ export class SaslSession {
           watchRevocation
         }
         this.#step = { at: 'authenticated' }
-        return answer({ authBytes: message, sessionLifetimeMs: lifetimeMs === Infinity ? 0 : lifetimeMs })
+        return response({ authBytes: message, sessionLifetimeMs: lifetimeMs === Infinity ? 0 : lifetimeMs })
       }
     }
   }
@@ -162,7 +162,7 @@ export class SaslSession {
   }
 
   /** Only logins that end are renewed. */
-  #mayLogInAgain(nowMs: number): boolean {
+  #mayReauthenticate(nowMs: number): boolean {
     const { endMs, atMs } = this.#login!
     return endMs !== Infinity && nowMs - atMs >= REAUTHENTICATION_MS_MIN
   }
@@ -183,6 +183,6 @@ export class SaslSession {
 const quoted = (name: string): string => JSON.stringify(name.slice(0, NAME_LENGTH_MAX))
 const NAME_LENGTH_MAX = 200
 
-function answer(parts: Partial<TokenAnswer>): TokenAnswer {
+function response(parts: Partial<TokenResponse>): TokenResponse {
   return { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: Buffer.alloc(0), sessionLifetimeMs: 0, ...parts }
 }

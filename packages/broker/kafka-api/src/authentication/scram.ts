@@ -32,7 +32,8 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
 
   async function begin(message: string): Promise<SaslStep> {
     const first = parseClientFirst(message)
-    if (first === undefined) return refused(`The first message is not a valid ${mechanism} message without channel binding`)
+    if (first === undefined)
+      return refused(`The first message is not a valid ${mechanism} message without channel binding`)
     const { user, authorizationId, extensions, nonce } = first
     if (authorizationId !== '' && authorizationId !== user) return refused(otherIdentity, user)
     const byToken = /(?:^|,)tokenauth=true(?:,|$)/.test(extensions)
@@ -49,15 +50,18 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     return { type: 'challenge', message: Buffer.from(answer) }
   }
 
-  function finish(message: string, { first, answer, credential, isKnown, token, watchRevocation }: Begun): SaslStep {
+  function finish(
+    message: string,
+    { first, answer, credential, isKnown, token, watchRevocation }: StartedExchange
+  ): SaslStep {
     const { user } = first
     const final = parseClientFinal(message)
     if (final === undefined) return refused(`The final message is not a valid ${mechanism} message`, user)
     // Whoever replays a recorded login has the nonce of another one (CVE-2024-56128). Only the end counts, since librdkafka before
     // 2.6.1 puts its own nonce in front once more.
-    if (!final.nonce.endsWith(first.nonce + options.nonce)) return refused('The nonce belongs to a different login attempt', user)
-    if (final.header !== first.header)
-      return refused('The channel binding does not match the first message', user)
+    if (!final.nonce.endsWith(first.nonce + options.nonce))
+      return refused('The nonce belongs to a different login attempt', user)
+    if (final.header !== first.header) return refused('The channel binding does not match the first message', user)
     const authMessage = `${first.bare},${answer},${final.withoutProof}`
     const proven = isScramProof(mechanism, credential.storedKey, { authMessage, proof: final.proof })
     if (!proven || !isKnown) return refused(wrongCredentials(mechanism), user)
@@ -74,7 +78,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   return (message) => (awaitsProof ?? begin)(message.toString())
 }
 
-interface Begun {
+interface StartedExchange {
   readonly first: ClientFirst
   /** The server's first message. */
   readonly answer: string

@@ -13,7 +13,7 @@ interface TokenHandler<Request, ResponseInput> extends Required<Pick<Handler<Req
  * Refuses clients who cannot ask for delegation tokens. A token stands for a user, whom the client must have shown to be by other
  * means than by a token (KIP-48).
  */
-export function aboutTokens<Request, ResponseInput>(
+export function tokenRequestHandler<Request, ResponseInput>(
   { values }: BrokerConfig,
   handler: TokenHandler<NoInfer<Request>, NoInfer<ResponseInput>>
 ): Handler<Request, ResponseInput> {
@@ -22,7 +22,7 @@ export function aboutTokens<Request, ResponseInput>(
     handle: (request, context) => {
       const refuse = (code: number): ResponseInput =>
         handler.failed({ errorCode: code, errorMessage: errorInfo(code).message }, request, context)
-      if (!hasShownUser(context.connection)) return refuse(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED)
+      if (!hasAuthenticatedUser(context.connection)) return refuse(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED)
       const secret = values['delegation.token.secret.key']
       return secret === undefined
         ? refuse(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)
@@ -31,5 +31,5 @@ export function aboutTokens<Request, ResponseInput>(
   }
 }
 
-const hasShownUser = ({ principal, sasl }: ClientConnection): boolean =>
+const hasAuthenticatedUser = ({ principal, sasl }: ClientConnection): boolean =>
   principal !== anonymousPrincipal && sasl?.login?.byToken !== true

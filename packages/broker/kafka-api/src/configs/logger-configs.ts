@@ -42,7 +42,10 @@ function problemOf(
   }
   if (configOperation === Operation.delete) {
     return name === 'root'
-      ? refuse(ErrorCode.INVALID_REQUEST, 'The level of the root logger cannot be deleted: set a different level instead')
+      ? refuse(
+          ErrorCode.INVALID_REQUEST,
+          'The level of the root logger cannot be deleted: set a different level instead'
+        )
       : undefined
   }
   if (logLevels.some((level) => level === value)) return undefined

@@ -40,12 +40,12 @@ export interface Now {
 export interface FetchContext {
   readonly partitions: readonly FetchPartition[]
   /** Called once, with an outcome for each partition. Returns the session id of the response and the partitions to include. */
-  finish(outcomes: readonly PartitionOutcome[], now: Now): Result<FetchAnswer, number>
+  finish(outcomes: readonly PartitionOutcome[], now: Now): Result<SessionResponse, number>
   /** Called in place of `finish` for an empty response. Returns its session id. */
   skip(): Result<number, number>
 }
 
-interface FetchAnswer {
+interface SessionResponse {
   readonly sessionId: number
   /** Indexes into the partitions of the context. */
   readonly included: readonly number[]
@@ -153,7 +153,8 @@ export class FetchSessionCache {
   /** A new session, when there is room or can be made. */
   private create(request: SessionRequest, { nowMs, newId }: Now): FetchSession | undefined {
     const { partitions, usesTopicIds, principal } = request
-    if (partitions.length === 0 || partitions.length > SESSION_PARTITIONS_MAX || !this.makeRoom(nowMs)) return undefined
+    if (partitions.length === 0 || partitions.length > SESSION_PARTITIONS_MAX || !this.evictToFit(nowMs))
+      return undefined
     let id = newId()
     while (this.sessions.has(id)) id = newId()
     const session = new FetchSession({ id, usesTopicIds, principal, nowMs })
@@ -162,7 +163,7 @@ export class FetchSessionCache {
     return session
   }
 
-  private makeRoom(nowMs: number): boolean {
+  private evictToFit(nowMs: number): boolean {
     if (this.sessions.size < this.slots) return true
     const [oldest] = this.sessions.values()
     if (oldest === undefined || nowMs - oldest.lastUsedMs < EVICTION_IDLE_MS) return false

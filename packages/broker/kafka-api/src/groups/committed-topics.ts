@@ -5,30 +5,30 @@ import { awaitImage } from '../metadata/await-image.ts'
 import type { MetadataSource } from '../ports.ts'
 import { findPartition, findTopic, unknownTopicCode } from '../metadata/topic-reference.ts'
 
-interface AskedPartition {
+interface RequestedPartition {
   readonly partitionIndex: number
 }
 
 /** A topic of a request that commits offsets. */
-interface AskedTopic<Partition extends AskedPartition> {
+interface RequestedTopic<Partition extends RequestedPartition> {
   readonly name: string
   readonly topicId: string
   readonly partitions: readonly Partition[]
 }
 
-type AnsweredTopic = AskedTopic<AskedPartition & { readonly errorCode: number }>
+type TopicResponse = RequestedTopic<RequestedPartition & { readonly errorCode: number }>
 
 /** The partitions of a request that commits offsets, split by whether they exist. */
-export interface CommittedTopics<Partition extends AskedPartition> {
+export interface CommittedTopics<Partition extends RequestedPartition> {
   /** The topics that exist, each with its name and its id, with their existing partitions. */
-  readonly known: readonly AskedTopic<Partition>[]
+  readonly known: readonly RequestedTopic<Partition>[]
   /** Whether `known` has everything that the request names. */
   readonly complete: boolean
   /**
    * Builds the response: takes the results for `known`, in their order, and adds errors for what does not exist. Topics are
    * named as in the request.
    */
-  answer(known: readonly AnsweredTopic[]): AnsweredTopic[]
+  answer(known: readonly TopicResponse[]): TopicResponse[]
 }
 
 interface Naming {
@@ -37,23 +37,23 @@ interface Naming {
 }
 
 /** A topic that was just created through another broker is in this broker's metadata within this time. */
-const NEWS_MS = 250
+const METADATA_WAIT_MS = 250
 
 /** As `resolveCommittedTopics`; when something is unknown, waits a moment for newer metadata. */
-export async function findCommittedTopics<Partition extends AskedPartition>(
+export async function findCommittedTopics<Partition extends RequestedPartition>(
   ports: { readonly metadata: MetadataSource; readonly scheduler: Scheduler },
-  topics: readonly AskedTopic<Partition>[],
+  topics: readonly RequestedTopic<Partition>[],
   { byId }: Naming
 ): Promise<CommittedTopics<Partition>> {
   const resolve = (image: MetadataImage): CommittedTopics<Partition> => resolveCommittedTopics(topics, { image, byId })
   const now = resolve(ports.metadata.image)
   if (now.complete) return now
-  await awaitImage(ports, (image) => resolve(image).complete, NEWS_MS)
+  await awaitImage(ports, (image) => resolve(image).complete, METADATA_WAIT_MS)
   return resolve(ports.metadata.image)
 }
 
-export function resolveCommittedTopics<Partition extends AskedPartition>(
-  topics: readonly AskedTopic<Partition>[],
+export function resolveCommittedTopics<Partition extends RequestedPartition>(
+  topics: readonly RequestedTopic<Partition>[],
   { image, byId }: Naming & { readonly image: MetadataImage }
 ): CommittedTopics<Partition> {
   const named = topics.filter(({ partitions }) => partitions.length > 0)
@@ -71,11 +71,11 @@ export function resolveCommittedTopics<Partition extends AskedPartition>(
     known: resolved.map(({ known }) => known).filter((known) => known !== undefined),
     complete: resolved.every(({ topic, known }) => topic.partitions.length === (known?.partitions.length ?? 0)),
     answer(committed) {
-      const answers = committed.values()
+      const responses = committed.values()
       return resolved.map(({ topic, known, unknownCode }) => {
-        const answer = answerAll(topic, unknownCode)
+        const answer = respondToAll(topic, unknownCode)
         if (known === undefined) return answer
-        const codes = new Map(nextOf(answers).partitions.map((partition) => [partition.partitionIndex, partition]))
+        const codes = new Map(nextOf(responses).partitions.map((partition) => [partition.partitionIndex, partition]))
         return { ...answer, partitions: answer.partitions.map((each) => codes.get(each.partitionIndex) ?? each) }
       })
     }
@@ -83,12 +83,15 @@ export function resolveCommittedTopics<Partition extends AskedPartition>(
 }
 
 /** The same error for every partition of a topic. */
-export function answerAll({ name, topicId, partitions }: AskedTopic<AskedPartition>, errorCode: number): AnsweredTopic {
+export function respondToAll(
+  { name, topicId, partitions }: RequestedTopic<RequestedPartition>,
+  errorCode: number
+): TopicResponse {
   return { name, topicId, partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) }
 }
 
-function nextOf(answers: Iterator<AnsweredTopic>): AnsweredTopic {
-  const next = answers.next()
+function nextOf(responses: Iterator<TopicResponse>): TopicResponse {
+  const next = responses.next()
   if (next.done === true) throw new Error('the group coordinator returned fewer topics than were requested')
   return next.value
 }

@@ -108,21 +108,21 @@ export const produceHandler = serve(ProduceApi, (ports: Ports) => {
 })
 
 /** One partition of the request: refused at once, or the index of its entry in the append. */
-interface Place {
+interface Target {
   readonly index: number
   readonly topicName: string | undefined
   readonly fault: ProduceFault | undefined
   readonly entry: number
 }
 
-interface TopicPlaces {
+interface TopicTargets {
   readonly name: string
   readonly topicId: string
-  readonly places: readonly Place[]
+  readonly targets: readonly Target[]
 }
 
 interface Plan {
-  readonly topics: readonly TopicPlaces[]
+  readonly topics: readonly TopicTargets[]
   readonly entries: readonly AppendEntry[]
   readonly transactional: readonly TransactionalEntry[]
   readonly demanding: readonly SchemaEntry[]
@@ -156,22 +156,22 @@ function produce(
   return verified instanceof Promise ? verified.then(append) : append(verified)
 }
 
-interface Asked {
+interface ProduceCall {
   readonly request: ProduceRequest
   readonly version: number
 }
 
 /** Schemas are first, because what the transaction coordinator allows must be appended at once. */
-async function verifyWithSchemas(ports: Ports, plan: Plan, asked: Asked): Promise<VerifiedEntries> {
+async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
   const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))
-  return alsoRefusing(await verify(ports, { ...plan, transactional }, asked), refused)
+  return alsoRefusing(await verify(ports, { ...plan, transactional }, requested), refused)
 }
 
 function verify(
   ports: Ports,
   { entries, transactional }: Plan,
-  { request, version }: Asked
+  { request, version }: ProduceCall
 ): VerifiedEntries | Promise<VerifiedEntries> {
   const { transactionalId } = request
   const adds = version >= ADDS_VERSION
@@ -192,10 +192,10 @@ function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version
     const reference: TopicReference = version >= 13 ? { id: topicId } : { name }
     const topic = findTopic(ports.metadata.image, reference)
     const guard = topic && ports.topicGuards.of(topic, connection.principal)
-    const places = partitionData.map((data) =>
-      placeOf(data, { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding })
+    const targets = partitionData.map((data) =>
+      targetOf(data, { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding })
     )
-    return { name, topicId, places }
+    return { name, topicId, targets }
   })
   return { topics, entries, transactional, demanding }
 }
@@ -206,11 +206,14 @@ function requestFault({ acks, transactionalId }: ProduceRequest): ProduceFault |
     return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; -1, 0 and 1 are allowed` }
   }
   if (transactionalId === null || acks === -1) return undefined
-  return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; transactions require acks=all (-1)` }
+  return {
+    errorCode: ErrorCode.INVALID_REQUIRED_ACKS,
+    errorMessage: `acks is ${acks}; transactions require acks=all (-1)`
+  }
 }
 
 /** Checks one partition, and adds its batch to the entries when it is valid. */
-function placeOf(
+function targetOf(
   { index, records }: PartitionProduceData,
   options: {
     readonly topic: TopicImage | undefined
@@ -223,9 +226,9 @@ function placeOf(
     readonly transactional: TransactionalEntry[]
     readonly demanding: SchemaEntry[]
   }
-): Place {
+): Target {
   const { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding } = options
-  const refused = (fault: ProduceFault): Place => ({ index, topicName: topic?.name, fault, entry: -1 })
+  const refused = (fault: ProduceFault): Target => ({ index, topicName: topic?.name, fault, entry: -1 })
   if (whole !== undefined) return refused(whole)
   if (topic === undefined || guard === undefined) return refused(faultOf(unknownTopicCode(reference)))
   const partition = findPartition(topic, index)
@@ -257,17 +260,17 @@ function respond(
   const hinting = context.apiVersion >= HINTS_VERSION
   const hints = hinting ? outcomes.map(({ leaderHint }) => leaderHint) : []
   return {
-    responses: plan.topics.map(({ name, topicId, places }) => ({
+    responses: plan.topics.map(({ name, topicId, targets }) => ({
       name,
       topicId,
-      partitionResponses: places.map((place) => partitionResponse(place, outcomes[place.entry], context.apiVersion))
+      partitionResponses: targets.map((place) => partitionResponse(place, outcomes[place.entry], context.apiVersion))
     })),
     nodeEndpoints: hintedEndpoints(image, hints, context.connection.listener)
   }
 }
 
 function partitionResponse(
-  { index, fault }: Place,
+  { index, fault }: Target,
   outcome: AppendOutcome | undefined,
   version: number
 ): PartitionProduceResponseInput {
@@ -294,8 +297,8 @@ function partitionResponse(
 
 /** With acks=0 the only way to report a failure to the producer is to close its connection. */
 function finishUnacknowledged({ topics }: Plan, outcomes: readonly AppendOutcome[]): undefined {
-  for (const { name, places } of topics) {
-    for (const { index, fault, entry, topicName = name } of places) {
+  for (const { name, targets } of topics) {
+    for (const { index, fault, entry, topicName = name } of targets) {
       const code = fault?.errorCode ?? outcomes[entry]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
       if (code === ErrorCode.NONE) continue
       throw new CloseConnection(`produced with acks=0 to ${topicName}-${index}: ${errorInfo(code).name}`)

@@ -162,7 +162,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
   const maxBytes = Math.min(request.maxBytes, ports.settings()['fetch.max.bytes'], ports.quotas.fetchBytesMax(context))
   const room = context.memory && new ResponseMemory(context.memory, ports.scheduler, request.maxWaitMs)
   return new Promise((resolve, reject) => {
-    let answered = false
+    let responded = false
     let release: (() => void) | undefined
     const cancel = ports.replicas.fetch(
       {
@@ -175,7 +175,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
         room
       },
       (outcomes) => {
-        answered = true
+        responded = true
         release?.()
         try {
           resolve(respond(call, outcomes))
@@ -184,7 +184,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
         }
       }
     )
-    if (answered) return
+    if (responded) return
     release = context.onGone(() => {
       cancel()
       room?.close()
@@ -198,13 +198,13 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
   const settings = ports.settings()
   if (context.apiVersion < RACK_VERSION || !selectsByRack(settings)) return undefined
   const { rackId } = request
-  if (rackId === '' || rackId === settings['broker.rack']) return NOWHERE_NEARER
+  if (rackId === '' || rackId === settings['broker.rack']) return NO_PREFERRED_REPLICAS
   const { image } = ports.metadata
   return { isNear: (broker) => endpointOf(image, broker, context.connection.listener)?.rack === rackId }
 }
 
 /** For a client that names no rack, or that of this broker. */
-const NOWHERE_NEARER: FollowerReads = { isNear: () => false }
+const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
 /** Reads this broker's own copies. When there is nothing new the response waits for maxWaitMs, so that the tool does not poll. */
 async function compare(call: Call): Promise<FetchResponseInput> {

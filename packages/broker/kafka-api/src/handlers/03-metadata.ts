@@ -107,16 +107,16 @@ export function missingNames(
  * looking for a particular leader.
  */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
-  const asked = (): PartitionImage[] => askedPartitions(request, { context, image: ports.metadata.image })
-  await ports.startingBrokers.awaitLeaders(asked)
+  const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })
+  await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
-  await ports.unreachableBrokers.awaitDecision(new Set(asked().map(({ leader }) => leader)))
+  await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
   // The decision may be that a leader is gone, whose broker is just starting again.
-  await ports.startingBrokers.awaitLeaders(asked)
+  await ports.startingBrokers.awaitLeaders(requested)
 }
 
 /** The partitions of the requested topics. */
-function askedPartitions(
+function requestedPartitions(
   request: MetadataRequest,
   { context, image }: { readonly context: RequestContext; readonly image: MetadataImage }
 ): PartitionImage[] {
@@ -150,7 +150,7 @@ function respond(
     brokers,
     clusterId: image.clusterId ?? null,
     controllerId: controllerFor(brokers, ports.nodeId),
-    topics: wantedTopics(request, { image, version: context.apiVersion, failures, describe, operations }),
+    topics: requestedTopics(request, { image, version: context.apiVersion, failures, describe, operations }),
     ...(request.includeClusterAuthorizedOperations ? { clusterAuthorizedOperations: clusterOperations } : {}),
     errorCode: ErrorCode.NONE
   }
@@ -158,7 +158,7 @@ function respond(
 
 type Describe = (topic: TopicImage) => MetadataResponseTopicInput
 
-interface Wanted {
+interface RequestedTopic {
   readonly image: MetadataImage
   readonly version: number
   readonly failures: ReadonlyMap<string, number>
@@ -166,15 +166,15 @@ interface Wanted {
   readonly operations: number | undefined
 }
 
-function wantedTopics(request: MetadataRequest, wanted: Wanted): MetadataResponseTopicInput[] {
+function requestedTopics(request: MetadataRequest, wanted: RequestedTopic): MetadataResponseTopicInput[] {
   const { image, version, describe } = wanted
   if (asksForAll(request, version)) return [...image.topics.values()].map(describe)
-  return request.topics!.map((topic) => wantedTopic(topic, wanted))
+  return request.topics!.map((topic) => requestedTopic(topic, wanted))
 }
 
-function wantedTopic(
+function requestedTopic(
   wanted: MetadataRequestTopic,
-  { image, version, failures, describe, operations }: Wanted
+  { image, version, failures, describe, operations }: RequestedTopic
 ): MetadataResponseTopicInput {
   const { name } = wanted
   const byId = wanted.topicId !== ZERO_TOPIC_ID

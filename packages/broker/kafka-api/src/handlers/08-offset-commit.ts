@@ -4,7 +4,7 @@ import {
   type OffsetCommitRequest,
   type OffsetCommitResponseInput
 } from '@gregor/protocol/messages/offset-commit'
-import { answerAll, findCommittedTopics } from '../groups/committed-topics.ts'
+import { respondToAll, findCommittedTopics } from '../groups/committed-topics.ts'
 import type { GroupPort, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 
@@ -30,7 +30,7 @@ export const TOPIC_IDS_VERSION = 10
  */
 export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
-  failed: ({ errorCode }, { topics }) => ({ topics: topics.map((topic) => answerAll(topic, errorCode)) }),
+  failed: ({ errorCode }, { topics }) => ({ topics: topics.map((topic) => respondToAll(topic, errorCode)) }),
   errorCodes: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
 }))
 

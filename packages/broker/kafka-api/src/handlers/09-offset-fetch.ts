@@ -57,8 +57,10 @@ async function fetchByIds(
   const response = await groups.fetchOffsets({ ...request, groups: named }, version)
   return {
     groups: response.groups.map((answer, index) => {
-      const asked = request.groups[index]
-      return asked?.topics === null || asked === undefined ? withIds(image, answer) : withUnknown(asked.topics, answer)
+      const requested = request.groups[index]
+      return requested?.topics === null || requested === undefined
+        ? withIds(image, answer)
+        : withUnknown(requested.topics, answer)
     })
   }
 }
@@ -82,13 +84,13 @@ function withIds(image: MetadataImage, answer: OffsetFetchResponseGroup): Offset
 
 /** The response in the order of the request, with an error for each id that no topic has. */
 function withUnknown(
-  asked: readonly OffsetFetchRequestTopics[],
+  requested: readonly OffsetFetchRequestTopics[],
   answer: OffsetFetchResponseGroup
 ): OffsetFetchResponseGroup {
   const known = new Map(answer.topics.map((topic) => [topic.topicId, topic]))
   return {
     ...answer,
-    topics: asked.map((topic) => known.get(topic.topicId) ?? failedTopic(topic, ErrorCode.UNKNOWN_TOPIC_ID))
+    topics: requested.map((topic) => known.get(topic.topicId) ?? failedTopic(topic, ErrorCode.UNKNOWN_TOPIC_ID))
   }
 }
 

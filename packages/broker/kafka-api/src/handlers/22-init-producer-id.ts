@@ -31,8 +31,8 @@ export const initProducerIdHandler = serve(
   }) => ({
     handle: async ({ transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }, { apiVersion }) => {
       if (transactionalId === null) return newProducer(ports)
-      const answer = await ports.transactions.initProducer({ transactionalId, timeoutMs, producerId, producerEpoch })
-      return { ...answer, errorCode: fencedCode(answer.errorCode, apiVersion >= FENCED_VERSION) }
+      const response = await ports.transactions.initProducer({ transactionalId, timeoutMs, producerId, producerEpoch })
+      return { ...response, errorCode: fencedCode(response.errorCode, apiVersion >= FENCED_VERSION) }
     },
     failed: ({ errorCode }) => ({ errorCode, producerId: -1, producerEpoch: -1 })
   })

@@ -75,8 +75,8 @@ async function addOne(
     producerEpoch: request.v3AndBelowProducerEpoch
   }
   const codeOf = await add(ports, { ...claim, topics }, TransactionVersion.v0)
-  const told: CodeOf = (topic, partition) => fencedCode(codeOf(topic, partition), version >= FENCED_VERSION)
-  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTopicV3AndBelow: results(topics, told) }
+  const reported: CodeOf = (topic, partition) => fencedCode(codeOf(topic, partition), version >= FENCED_VERSION)
+  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTopicV3AndBelow: results(topics, reported) }
 }
 
 async function addAll(

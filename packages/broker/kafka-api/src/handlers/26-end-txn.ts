@@ -25,9 +25,9 @@ export const endTxnHandler = serve(
     handle: async ({ transactionalId, producerId, producerEpoch, committed: commit }, { apiVersion }) => {
       const clientVersion = apiVersion >= BUMP_VERSION ? TransactionVersion.v2 : TransactionVersion.v0
       const claim = { transactionalId, producerId, producerEpoch }
-      const answer = await transactions.endTransaction({ ...claim, commit, clientVersion })
-      const errorCode = fencedCode(answer.errorCode, apiVersion >= FENCED_VERSION)
-      return { throttleTimeMs: 0, ...answer, errorCode }
+      const response = await transactions.endTransaction({ ...claim, commit, clientVersion })
+      const errorCode = fencedCode(response.errorCode, apiVersion >= FENCED_VERSION)
+      return { throttleTimeMs: 0, ...response, errorCode }
     },
     failed: ({ errorCode }) => ({ errorCode })
   })

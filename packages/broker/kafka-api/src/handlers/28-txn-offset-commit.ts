@@ -7,7 +7,7 @@ import {
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponseInput
 } from '@gregor/protocol/messages/txn-offset-commit'
-import { answerAll, resolveCommittedTopics } from '../groups/committed-topics.ts'
+import { respondToAll, resolveCommittedTopics } from '../groups/committed-topics.ts'
 import type { GroupPort, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { abortableCode } from '../transactions/error-codes.ts'
@@ -43,7 +43,7 @@ export const TOPIC_IDS_VERSION = 6
  */
 export const txnOffsetCommitHandler = serve(TxnOffsetCommitApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
-  failed: ({ errorCode }, { topics }) => ({ topics: topics.map((topic) => answerAll(topic, errorCode)) }),
+  failed: ({ errorCode }, { topics }) => ({ topics: topics.map((topic) => respondToAll(topic, errorCode)) }),
   errorCodes: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
 }))
 
@@ -58,7 +58,7 @@ async function commit(
   const committed =
     errorCode === ErrorCode.NONE && topics.known.length > 0
       ? (await ports.groups.commitTransactionalOffsets({ ...request, topics: topics.known }, guard)).topics
-      : topics.known.map((topic) => answerAll(topic, errorCode))
+      : topics.known.map((topic) => respondToAll(topic, errorCode))
   return { throttleTimeMs: 0, topics: topics.answer(committed) }
 }
 
@@ -81,11 +81,11 @@ async function verify(
   const producerEpoch = ProducerEpoch(request.producerEpoch)
   const target = { topicId: topic.id, topic: topic.name, partition: PartitionIndex(index) }
   const [verdict] = await verifyTargets(verification, { transactionalId, producerId, producerEpoch, adds }, [target])
-  return { ...verdict!, errorCode: toldCode(verdict!.errorCode, version) }
+  return { ...verdict!, errorCode: reportedCode(verdict!.errorCode, version) }
 }
 
 /** Errors that pass are reported as COORDINATOR_LOAD_IN_PROGRESS, which producers retry. */
-function toldCode(code: number, version: number): number {
+function reportedCode(code: number, version: number): number {
   if (code === ErrorCode.NOT_ENOUGH_REPLICAS) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   return abortableCode(code, version >= ABORTABLE_VERSION)
 }

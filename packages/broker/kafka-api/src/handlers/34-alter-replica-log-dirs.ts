@@ -29,7 +29,7 @@ interface Ports {
  */
 export const alterReplicaLogDirsHandler = serve(AlterReplicaLogDirsApi, (ports: Ports) => ({
   handle: async (request) => ({
-    results: await answer(request, (topic, partition, path) => {
+    results: await response(request, (topic, partition, path) => {
       const image = ports.metadata.image.topicByName(topic)
       const isKnown = image !== undefined && findPartition(image, partition) !== undefined
       if (!ports.logDirs.paths.includes(path)) return ErrorCode.LOG_DIR_NOT_FOUND
@@ -49,7 +49,7 @@ export const alterReplicaLogDirsHandler = serve(AlterReplicaLogDirsApi, (ports: 
 }))
 
 /** One answer a partition. When it is named twice, the last log dir counts. */
-async function answer(
+async function response(
   { dirs }: AlterReplicaLogDirsRequest,
   move: (topic: string, partition: number, path: string) => number | Promise<number>
 ): Promise<AlterReplicaLogDirTopicResultInput[]> {

@@ -38,8 +38,8 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readon
   },
   failed: ({ errorCode }, _request, { apiVersion }) => {
     // Before there was a place for the error, clients took an empty list for a missing right.
-    const isTold = apiVersion >= ERROR_VERSION || errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-    return { errorCode, results: isTold ? [] : [{ errorCode, logDir: '', topics: [] }] }
+    const isReported = apiVersion >= ERROR_VERSION || errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+    return { errorCode, results: isReported ? [] : [{ errorCode, logDir: '', topics: [] }] }
   },
   errorCodes: ({ errorCode, results }) => [errorCode, ...results.map((result) => result.errorCode)]
 }))

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '@gregor/config'
 import { principalParts } from '@gregor/metadata'
 import { CreateDelegationTokenApi } from '@gregor/protocol/messages/create-delegation-token'
-import { aboutTokens } from '../authentication/token-requests.ts'
+import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 
@@ -22,7 +22,7 @@ interface Ports extends ForwardPorts {
  * - v2: flexible; v3: the owner and the requester of the token (KIP-373)
  */
 export const createDelegationTokenHandler = serve(CreateDelegationTokenApi, (ports: Ports) =>
-  aboutTokens(ports.config, {
+  tokenRequestHandler(ports.config, {
     handle: (request, context) => forwardRequest(ports, CreateDelegationTokenApi, request, context),
     failed: ({ errorCode }, { ownerPrincipalType, ownerPrincipalName }, { apiVersion, connection }) => {
       const { type, name } = principalParts(connection.principal)

@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@gregor/config'
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
-import { aboutTokens } from '../authentication/token-requests.ts'
+import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 
@@ -19,7 +19,7 @@ interface Ports extends ForwardPorts {
  * - v2: flexible
  */
 export const renewDelegationTokenHandler = serve(RenewDelegationTokenApi, (ports: Ports) =>
-  aboutTokens(ports.config, {
+  tokenRequestHandler(ports.config, {
     handle: (request, context) => forwardRequest(ports, RenewDelegationTokenApi, request, context),
     failed: ({ errorCode }) => ({ errorCode, expiryTimestampMs: 0 })
   })

@@ -3,7 +3,7 @@ import type { BrokerConfig } from '@gregor/config'
 import { tokenByHmac } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { ExpireDelegationTokenApi } from '@gregor/protocol/messages/expire-delegation-token'
-import { aboutTokens } from '../authentication/token-requests.ts'
+import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
@@ -24,7 +24,7 @@ interface Ports extends ForwardPorts {
  * - v2: flexible
  */
 export const expireDelegationTokenHandler = serve(ExpireDelegationTokenApi, (ports: Ports) =>
-  aboutTokens(ports.config, {
+  tokenRequestHandler(ports.config, {
     handle: (request, context, secret) => {
       const existed = tokenByHmac(ports.metadata.image, secret, request.hmac) !== undefined
       return forwardRequest(ports, ExpireDelegationTokenApi, request, context, (response) =>

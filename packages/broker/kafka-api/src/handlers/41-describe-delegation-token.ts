@@ -12,7 +12,7 @@ import {
   DescribeDelegationTokenApi,
   type DescribeDelegationTokenResponseInput
 } from '@gregor/protocol/messages/describe-delegation-token'
-import { aboutTokens } from '../authentication/token-requests.ts'
+import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 
@@ -33,7 +33,7 @@ interface Ports {
  * - v2: flexible; v3: the requester of the token (KIP-373)
  */
 export const describeDelegationTokenHandler = serve(DescribeDelegationTokenApi, ({ config, metadata }: Ports) =>
-  aboutTokens(config, {
+  tokenRequestHandler(config, {
     handle: ({ owners }, { apiVersion }, secret) => {
       const wanted = owners?.map(({ principalType, principalName }) => principalText(principalType, principalName))
       const tokens = delegationTokens(metadata.image)

@@ -69,7 +69,7 @@ async function elect(
     return image.brokers.get(partition.leader)?.fenced === false
   }
   const { image } = ports.metadata
-  const waiting = wantedPlaces(image, request).filter((place) => !isLed(image, place))
+  const waiting = requestedPartitions(image, request).filter((place) => !isLed(image, place))
   const response = await forwardRequest(ports, ElectLeadersApi, request, context, (answer) =>
     afterEarlierAttempt(answer, waiting)
   )
@@ -83,7 +83,7 @@ async function elect(
   return response
 }
 
-function wantedPlaces(image: MetadataImage, { topicPartitions }: ElectLeadersRequest): readonly Place[] {
+function requestedPartitions(image: MetadataImage, { topicPartitions }: ElectLeadersRequest): readonly Place[] {
   if (topicPartitions !== null) {
     return topicPartitions.flatMap(({ topic, partitions }) => partitions.map((partitionId) => ({ topic, partitionId })))
   }

@@ -37,14 +37,14 @@ export const incrementalAlterConfigsHandler = serve(IncrementalAlterConfigsApi, 
     const isStored = (resource: AlterConfigsResource): boolean => !isLogger(resource) && !refused.has(resource)
     const stored = request.resources.filter(isStored)
     const forwarded = { ...request, resources: stored }
-    const isAnswered = stored.length === 0 && request.resources.length > 0
-    const { responses } = isAnswered
+    const hasResponse = stored.length === 0 && request.resources.length > 0
+    const { responses } = hasResponse
       ? { responses: [] }
       : await forwardRequest(ports, IncrementalAlterConfigsApi, forwarded, context)
     const answers = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
     return {
       responses: request.resources.map((resource) => {
-        if (isLogger(resource)) return answerOfLogger(ports, resource, request)
+        if (isLogger(resource)) return loggerResponse(ports, resource, request)
         return refused.get(resource) ?? answers.next().value!
       })
     }
@@ -57,7 +57,7 @@ export const incrementalAlterConfigsHandler = serve(IncrementalAlterConfigsApi, 
 
 const isLogger = ({ resourceType }: AlterConfigsResource): boolean => resourceType === ConfigResourceType.brokerLogger
 
-function answerOfLogger(
+function loggerResponse(
   { nodeId, loggers }: Ports,
   { resourceType, resourceName, configs }: AlterConfigsResource,
   request: IncrementalAlterConfigsRequest

@@ -57,7 +57,7 @@ function describe(
   const reachability = reachabilityOf(image, { listener, unreachableCode: ErrorCode.LISTENER_NOT_FOUND })
   const topics: DescribeTopicPartitionsResponseTopicInput[] = []
   const partitionsMax = settings()['max.request.partition.size.limit']
-  let room = Math.min(Math.max(request.responsePartitionLimit, 1), partitionsMax)
+  let space = Math.min(Math.max(request.responsePartitionLimit, 1), partitionsMax)
   for (const name of namesFrom(image, request)) {
     const topic = image.topicByName(name)
     const start = cursor?.topicName === name ? cursor.partitionIndex : 0
@@ -65,11 +65,11 @@ function describe(
       topics.push(unknownTopic(name))
       continue
     }
-    if (room === 0) return { topics, nextCursor: { topicName: name, partitionIndex: start } }
-    topics.push(describeTopic(topic, { start, end: start + room, reachability }))
-    const end = Math.min(start + room, topic.partitions.length)
+    if (space === 0) return { topics, nextCursor: { topicName: name, partitionIndex: start } }
+    topics.push(describeTopic(topic, { start, end: start + space, reachability }))
+    const end = Math.min(start + space, topic.partitions.length)
     if (end < topic.partitions.length) return { topics, nextCursor: { topicName: name, partitionIndex: end } }
-    room -= Math.max(0, end - start)
+    space -= Math.max(0, end - start)
   }
   return { topics, nextCursor: null }
 }

@@ -6,7 +6,7 @@ import {
   type ShareFetchRequest,
   type ShareFetchResponseInput
 } from '@gregor/protocol/messages/share-fetch'
-import { type PartitionAnswer, shareFetch, type SharePartitionManager } from '@gregor/share'
+import { type PartitionResponse, shareFetch, type SharePartitionManager } from '@gregor/share'
 import { ResponseMemory } from '../fetch/response-memory.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import { serve } from '../requests/api-registry.ts'
@@ -71,7 +71,8 @@ function checkRequest({
   if (!isRenewAck || [maxBytes, minBytes, maxRecords, maxWaitMs].every((limit) => limit === 0)) return undefined
   return {
     errorCode,
-    errorMessage: 'A request with IsRenewAck cannot fetch records: MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0'
+    errorMessage:
+      'A request with IsRenewAck cannot fetch records: MaxBytes, MinBytes, MaxRecords and MaxWaitMs must be 0'
   }
 }
 
@@ -82,7 +83,7 @@ async function fetch(
 ): Promise<ShareFetchResponseInput> {
   const { maxWaitMs, maxRecords, batchSize } = request
   const maxBytes = Math.min(request.maxBytes, ports.settings()['fetch.max.bytes'], ports.quotas.fetchBytesMax(context))
-  const answer = await shareFetch(ports.shares, {
+  const response = await shareFetch(ports.shares, {
     ...readShareRequest(ports, request, context),
     forgotten: request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>
       partitions.map((partition) => ({ topicId: TopicId(topicId), partition: PartitionIndex(partition) }))
@@ -97,8 +98,8 @@ async function fetch(
       room: context.memory && new ResponseMemory(context.memory, ports.scheduler, maxWaitMs)
     }
   })
-  if (!answer.ok) return failed(answer.error)
-  const { partitions: answers, lockMs } = answer.value
+  if (!response.ok) return failed(response.error)
+  const { partitions: answers, lockMs } = response.value
   const topics = shareResponses(ports, { answers, listener: context.connection.listener }, partitionData)
   const throttleTimeMs = ports.quotas.chargeAcquired(
     context,
@@ -108,7 +109,7 @@ async function fetch(
 }
 
 function partitionData(
-  { partition, fetchRefusal, acknowledgeRefusal, batches = [], acquired = [] }: PartitionAnswer,
+  { partition, fetchRefusal, acknowledgeRefusal, batches = [], acquired = [] }: PartitionResponse,
   currentLeader: { readonly leaderId: number; readonly leaderEpoch: number }
 ) {
   return {

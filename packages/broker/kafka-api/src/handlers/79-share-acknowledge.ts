@@ -24,9 +24,9 @@ interface Ports extends ShareMessagePorts {
  */
 export const shareAcknowledgeHandler = serve(ShareAcknowledgeApi, (ports: Ports) => ({
   handle: async (request, context) => {
-    const answer = await shareAcknowledge(ports.shares, readShareRequest(ports, request, context))
-    if (!answer.ok) return failed(answer.error)
-    const { partitions: answers, lockMs } = answer.value
+    const response = await shareAcknowledge(ports.shares, readShareRequest(ports, request, context))
+    if (!response.ok) return failed(response.error)
+    const { partitions: answers, lockMs } = response.value
     const topics = shareResponses(
       ports,
       { answers, listener: context.connection.listener },

@@ -16,7 +16,7 @@ export const describeShareGroupOffsetsHandler = serve(
   DescribeShareGroupOffsetsApi,
   ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
     handle: async (request) => ({
-      groups: await Promise.all(request.groups.map((asked) => groups.shareGroups.describeOffsets(asked)))
+      groups: await Promise.all(request.groups.map((requested) => groups.shareGroups.describeOffsets(requested)))
     }),
     failed: (failure, request) => ({
       groups: request.groups.map(({ groupId }) => ({ ...failure, groupId, topics: [] }))

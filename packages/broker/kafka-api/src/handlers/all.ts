@@ -157,7 +157,7 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
     offsetForLeaderEpochHandler,
     onEach(OffsetForLeaderEpochApi, topic.describe, {
       ...topics,
-      name: (asked) => asked.topic,
+      name: (requested) => requested.topic,
       or: cluster.clusterAction
     }),
     { betweenBrokers: true }

@@ -5,7 +5,7 @@ import { TlsAcceptor, type TlsOutcome } from '@gregor/tls'
 import { SaslSession } from '../authentication/sasl-session.ts'
 import type { ClientListener, ClientListenerOptions } from '../network/client-listener.ts'
 import type { Delay } from '../network/connection-quota.ts'
-import { clearTextRefusal } from '../network/foreign-protocol.ts'
+import { plaintextRejection } from '../network/foreign-protocol.ts'
 import {
   registerListenerGauges,
   listenerInstruments,
@@ -212,7 +212,7 @@ export class KafkaListener implements ClientListener {
         this.instruments.authenticationsFailed(reason).inc()
       }
     }
-    tls.accept(socket, outcome, clearTextRefusal)
+    tls.accept(socket, outcome, plaintextRejection)
   }
 
   private serve(socket: Socket, remoteAddress: string, principal: string): void {

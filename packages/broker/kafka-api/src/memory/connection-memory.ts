@@ -7,10 +7,10 @@ const READ_BYTES_MIN = 1024 * 1024
  * When half of the pool is used, a response has no more than this, besides the rest of a batch. The operating system buffers that
  * much even when the client does not read, so clients that do read are served while others hold the memory.
  */
-const SHORT_ANSWER_BYTES = 256 * 1024
+const SMALL_RESPONSE_BYTES = 256 * 1024
 
 /** No response gets more than this part of the free memory, which leaves room for others. */
-const ANSWER_SHARE_OF_FREE = 1 / 16
+const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
@@ -63,11 +63,11 @@ export class ConnectionMemory {
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory
     const least = leastOf(atLeastBytes, wantedBytes)
-    const fair = Math.max(least, Math.min(wantedBytes, Math.floor(answers.freeBytes * ANSWER_SHARE_OF_FREE)))
+    const fair = Math.max(least, Math.min(wantedBytes, Math.floor(answers.freeBytes * RESPONSE_SHARE_OF_FREE)))
     const short = answers.freeBytes < answers.bytesMax / 2
     if (!answers.tryTake(fair)) return 0
     this.#readingBytes += fair
-    return short ? Math.min(fair, SHORT_ANSWER_BYTES) : fair
+    return short ? Math.min(fair, SMALL_RESPONSE_BYTES) : fair
   }
 
   /** Calls `granted` with the number of bytes to read when there is memory. Returns a function that gives up. */
@@ -75,7 +75,7 @@ export class ConnectionMemory {
     const least = leastOf(atLeastBytes, wantedBytes)
     return this.#waitFor(this.#memory.answers, least, () => {
       this.#readingBytes += least
-      granted(Math.min(least, SHORT_ANSWER_BYTES))
+      granted(Math.min(least, SMALL_RESPONSE_BYTES))
     })
   }
 
@@ -103,7 +103,7 @@ export class ConnectionMemory {
     if (this.#closed) return
     const change = bytes - this.#readingBytes
     this.#readingBytes = bytes
-    this.#changeAnswers(change)
+    this.#adjustResponseBytes(change)
   }
 
   /** A response goes to the socket; `responseSent` follows. */
@@ -112,7 +112,7 @@ export class ConnectionMemory {
     const change = bytes - this.#readingBytes
     this.#readingBytes = 0
     this.#unsentBytes += bytes
-    this.#changeAnswers(change)
+    this.#adjustResponseBytes(change)
   }
 
   responseSent(bytes: number): void {
@@ -131,7 +131,7 @@ export class ConnectionMemory {
     this.#memory.answers.release(this.#readingBytes + this.#unsentBytes)
   }
 
-  #changeAnswers(bytes: number): void {
+  #adjustResponseBytes(bytes: number): void {
     if (bytes > 0) this.#memory.answers.take(bytes)
     else this.#memory.answers.release(-bytes)
   }

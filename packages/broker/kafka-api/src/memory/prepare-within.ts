@@ -11,7 +11,7 @@ export type PrepareBatchInWorker = (
 ) => Promise<Result<Buffer, RecordsFault>>
 
 /** Nearly all batches decompress to less than this, which is not counted. */
-const LITTLE_BYTES = 4 * 1024 * 1024
+const SMALL_BYTES = 4 * 1024 * 1024
 
 /**
  * Limits the size of decompressed batches by the memory for requests, half of which is for the recompressed batch. While a large
@@ -19,8 +19,8 @@ const LITTLE_BYTES = 4 * 1024 * 1024
  */
 export function prepareWithin(requests: MemoryPool, prepare: PrepareBatchInWorker): PrepareBatch {
   return async (batch, rules) => {
-    if (batch.length <= LITTLE_BYTES) {
-      const prepared = await prepare(batch, rules, LITTLE_BYTES)
+    if (batch.length <= SMALL_BYTES) {
+      const prepared = await prepare(batch, rules, SMALL_BYTES)
       if (prepared.ok || prepared.error.code !== ErrorCode.MESSAGE_TOO_LARGE) return prepared
     }
     requests.take(requests.bytesMax)

@@ -50,13 +50,13 @@ interface Ports {
 }
 
 export function createTopicCreator(ports: Ports): TopicCreator {
-  const underway = new Map<string, Promise<ReadonlyMap<string, number>>>()
+  const inFlight = new Map<string, Promise<ReadonlyMap<string, number>>>()
 
   const begin = (names: readonly string[], user: TopicUser): void => {
     const creation = createAll(ports, names, user).finally(() => {
-      for (const name of names) underway.delete(name)
+      for (const name of names) inFlight.delete(name)
     })
-    for (const name of names) underway.set(name, creation)
+    for (const name of names) inFlight.set(name, creation)
   }
 
   return {
@@ -67,9 +67,9 @@ export function createTopicCreator(ports: Ports): TopicCreator {
         failures.set(name, ErrorCode.INVALID_TOPIC_EXCEPTION)
         return false
       })
-      const fresh = valid.filter((name) => !underway.has(name)).slice(0, CREATIONS_MAX - underway.size)
+      const fresh = valid.filter((name) => !inFlight.has(name)).slice(0, CREATIONS_MAX - inFlight.size)
       if (fresh.length > 0) begin(fresh, user)
-      const awaited = new Set(valid.map((name) => underway.get(name)))
+      const awaited = new Set(valid.map((name) => inFlight.get(name)))
       for (const creation of awaited) {
         for (const [name, code] of (await creation) ?? []) failures.set(name, code)
       }
@@ -85,7 +85,7 @@ async function createAll(
   user: TopicUser
 ): Promise<ReadonlyMap<string, number>> {
   const timeoutMs = ports.settings['request.timeout.ms']
-  const tell = (name: string, errorCode: number): void => {
+  const report = (name: string, errorCode: number): void => {
     const change = { operation: CreateTopicsApi.name, resource: `topic ${name}`, details: 'on first use' }
     ports.audit?.changed({ ...actor(user.connection), ...change }, errorCode)
   }
@@ -96,7 +96,7 @@ async function createAll(
       from: forwardedFrom(user)
     })
     for (const { name, errorCode } of response.topics) {
-      if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) tell(name, errorCode)
+      if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) report(name, errorCode)
     }
     const failures = new Map(
       response.topics
@@ -107,7 +107,7 @@ async function createAll(
     await awaitImage(ports, (image) => created.every((name) => topicServes(image, name)), LEADER_WAIT_MS)
     return failures
   } catch (error) {
-    for (const name of names) tell(name, error instanceof ProtocolError ? error.code : ErrorCode.REQUEST_TIMED_OUT)
+    for (const name of names) report(name, error instanceof ProtocolError ? error.code : ErrorCode.REQUEST_TIMED_OUT)
     return new Map(names.map((name) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]))
   }
 }

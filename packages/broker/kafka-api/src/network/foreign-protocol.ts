@@ -44,12 +44,12 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
     adminUrl === undefined ? 'this node has no HTTP endpoint (admin.port=-1)' : `metrics are on ${adminUrl}/metrics`
   return {
     what: `an HTTP request, but this port is for Kafka clients: ${where}`,
-    answer: httpAnswer(`This is a port for Kafka clients, and speaks the Kafka protocol; ${where}.\n`)
+    answer: httpResponse(`This is a port for Kafka clients, and speaks the Kafka protocol; ${where}.\n`)
   }
 }
 
 /** What to say of a client that does not begin with TLS on a listener that speaks nothing else. */
-export function clearTextRefusal(firstBytes: Buffer): TlsRefusal {
+export function plaintextRejection(firstBytes: Buffer): TlsRefusal {
   const isHttp = HTTP_METHODS.includes(firstBytes.toString('latin1', 0, 4))
   return {
     reason: 'no TLS',
@@ -59,7 +59,7 @@ export function clearTextRefusal(firstBytes: Buffer): TlsRefusal {
   }
 }
 
-function httpAnswer(text: string): Buffer {
+function httpResponse(text: string): Buffer {
   const head = ['HTTP/1.1 400 Bad Request', 'Content-Type: text/plain; charset=utf-8', `Content-Length: ${text.length}`]
   return Buffer.from(`${head.join('\r\n')}\r\nConnection: close\r\n\r\n${text}`, 'latin1')
 }

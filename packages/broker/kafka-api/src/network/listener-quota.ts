@@ -7,7 +7,7 @@ export type ListenerLimits = Partial<Pick<ConnectionLimits, 'max.connections' | 
 export class ListenerQuota {
   readonly #all: ConnectionQuota
   readonly #limits: () => ListenerLimits
-  readonly #isSpared: boolean
+  readonly #isExempt: boolean
   readonly #rate = new CreationRate()
   #count = 0
 
@@ -15,14 +15,14 @@ export class ListenerQuota {
   constructor(all: ConnectionQuota, limits: () => ListenerLimits = () => ({}), isSpared = false) {
     this.#all = all
     this.#limits = limits
-    this.#isSpared = isSpared
+    this.#isExempt = isSpared
   }
 
   /** Counts a connection unless it is refused: call `release` when it ends. */
   admit(address: string, nowMs: number): Admission {
     const { 'max.connections': most = Infinity, 'max.connection.creation.rate': perSecond } = this.#limits()
     if (this.#count >= most) return { refusedBy: 'max.connections of this listener' }
-    const admission = this.#all.admit(address, nowMs, this.#isSpared)
+    const admission = this.#all.admit(address, nowMs, this.#isExempt)
     if ('refusedBy' in admission) return admission
     this.#count++
     if (admission.held === true || perSecond === undefined) return admission

@@ -66,7 +66,7 @@ export class ClientLimits {
     if (quota === undefined) return 0
     const nowMs = this.#clock.monotonicMs()
     const account = this.#accountOf(quota.sharedBy, nowMs)
-    const waitMs = account.used.waitMs(quota.limit, nowMs, Math.min(amount, this.#atOnce(quota.limit)))
+    const waitMs = account.used.waitMs(quota.limit, nowMs, Math.min(amount, this.#burst(quota.limit)))
     if (waitMs === 0) account.used.add(amount, nowMs)
     return this.#wait(account, waitMs, nowMs)
   }
@@ -82,7 +82,7 @@ export class ClientLimits {
   /** What a client that has used nothing lately may use without waiting. */
   most(client: QuotaClient): number {
     const quota = this.#rules.find(client)
-    return quota === undefined ? Infinity : this.#atOnce(quota.limit)
+    return quota === undefined ? Infinity : this.#burst(quota.limit)
   }
 
   /** The accounts of clients that were active lately. */
@@ -94,7 +94,7 @@ export class ClientLimits {
     }
   }
 
-  #atOnce(limit: number): number {
+  #burst(limit: number): number {
     const { count, lengthMs } = this.#windows
     return (limit * Math.max(count - 1, 1) * lengthMs) / 1000
   }

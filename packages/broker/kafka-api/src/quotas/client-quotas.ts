@@ -28,14 +28,14 @@ const exemptKeys: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.Sa
 /** Milliseconds of work in a second, in percent. */
 const percentOf = (workMs: number): number => workMs / 10
 
-type Asker = Pick<CountedRequest, 'connection' | 'clientId'>
+type Requester = Pick<CountedRequest, 'connection' | 'clientId'>
 
 const userPrefix = 'User:'
 
 /** Other brokers ask too, and are not limited. */
-const isClient = ({ connection }: Asker): boolean => connection.principal.startsWith(userPrefix)
+const isClient = ({ connection }: Requester): boolean => connection.principal.startsWith(userPrefix)
 
-const clientOf = ({ connection, clientId }: Asker): QuotaClient => ({
+const clientOf = ({ connection, clientId }: Requester): QuotaClient => ({
   user: connection.principal.slice(userPrefix.length),
   clientId
 })
@@ -74,19 +74,19 @@ export class ClientQuotas {
   }
 
   /** How many bytes of records a client may get at once. */
-  fetchBytesMax(asker: Asker): number {
-    return this.fetched.isSet && isClient(asker) ? this.fetched.most(clientOf(asker)) : Infinity
+  fetchBytesMax(requester: Requester): number {
+    return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
 
   /** Counts the records that a client is about to get, unless it must wait before. Returns for how many milliseconds. */
-  chargeFetch(asker: Asker, outcomes: readonly { readonly records: Buffer }[]): number {
-    if (!this.fetched.isSet || !isClient(asker)) return 0
-    return this.fetched.tryUse(clientOf(asker), bytesOf(outcomes))
+  chargeFetch(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
+    if (!this.fetched.isSet || !isClient(requester)) return 0
+    return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
   /** Counts records that a share group has locked for a client, which gets them in any case. Returns how long it waits afterwards. */
-  chargeAcquired(asker: Asker, outcomes: readonly { readonly records: Buffer }[]): number {
-    return this.fetched.isSet && isClient(asker) ? this.fetched.use(clientOf(asker), bytesOf(outcomes)) : 0
+  chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
+    return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }
 
   /** Counts a request. Returns how many milliseconds its client must wait. */

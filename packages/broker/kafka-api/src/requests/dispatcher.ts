@@ -1,4 +1,4 @@
-import { type Clock, InTurns, type Scheduler } from '@gregor/base'
+import { type Clock, TimeSlicedQueue, type Scheduler } from '@gregor/base'
 import {
   ApiKey,
   apiKeyInfo,
@@ -55,7 +55,7 @@ export class Dispatcher implements RequestServer {
   private readonly metrics: RequestMetrics
   private readonly log: LogLimiter
   private readonly clock: Clock
-  private readonly turns: InTurns<() => void>
+  private readonly turns: TimeSlicedQueue<() => void>
   private readonly quotas: ClientQuotas | undefined
   private readonly redirects: ClientRedirects | undefined
 
@@ -76,7 +76,7 @@ export class Dispatcher implements RequestServer {
     this.clock = options.clock
     this.quotas = options.quotas
     this.redirects = options.redirects
-    this.turns = new InTurns(options, (begin) => begin())
+    this.turns = new TimeSlicedQueue(options, (begin) => begin())
   }
 
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest {
@@ -129,7 +129,7 @@ export class Dispatcher implements RequestServer {
    * while records pass.
    */
   private begin(call: Call): ResponseFrame | Promise<ResponseFrame> {
-    if (RECORD_KEYS.has(call.header.apiKey) || this.turns.takePlace()) return this.run(call)
+    if (RECORD_KEYS.has(call.header.apiKey) || this.turns.tryTakeSlot()) return this.run(call)
     return new Promise((resolve, reject) => {
       this.turns.add(() => {
         try {
@@ -169,7 +169,7 @@ export class Dispatcher implements RequestServer {
   }
 
   private send(call: Call, response: unknown): ResponseFrame {
-    call.times.answeredMs = this.clock.monotonicMs()
+    call.times.respondedMs = this.clock.monotonicMs()
     const frame = response === undefined ? undefined : encode(call, response)
     this.metrics.answered(call.served, call.header.apiVersion, response)
     return this.quotas?.isSet === true ? this.throttle(this.quotas, { call, response, frame }) : frame
@@ -190,7 +190,7 @@ export class Dispatcher implements RequestServer {
       clientId: header.clientId ?? '',
       apiKey: header.apiKey,
       bytes: call.frame.length,
-      workMs: times.handledMs - times.startedMs + this.clock.monotonicMs() - times.answeredMs,
+      workMs: times.handledMs - times.startedMs + this.clock.monotonicMs() - times.respondedMs,
       isAnswered: response !== undefined,
       waitMs: throttleTimeMs
     })

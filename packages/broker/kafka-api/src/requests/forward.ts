@@ -36,11 +36,11 @@ export async function forwardRequest<Request, RequestInput, Response, ResponseIn
 ): Promise<Response> {
   const timeoutMs = forwardTimeoutMs(request.timeoutMs, timeoutMsMax)
   let again = false
-  const onSentAgain = (): void => {
+  const onResent = (): void => {
     again = true
   }
   try {
-    const options = { timeoutMs, from: forwardedFrom(context), onSentAgain }
+    const options = { timeoutMs, from: forwardedFrom(context), onResent }
     const response = await controller.forward(api, context.apiVersion, request, options)
     return again ? await afterEarlierAttempt(response) : response
   } catch (error) {

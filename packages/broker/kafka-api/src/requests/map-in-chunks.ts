@@ -1,4 +1,4 @@
-import { nextTurn, type Scheduler } from '@gregor/base'
+import { yieldToEventLoop, type Scheduler } from '@gregor/base'
 
 /** Items that are processed in one turn of the event loop. */
 const CHUNK_ITEMS = 50
@@ -7,14 +7,14 @@ const CHUNK_ITEMS = 50
 export async function mapInChunks<Item, Answer>(
   scheduler: Scheduler,
   items: readonly Item[],
-  answer: (item: Item) => Answer
+  response: (item: Item) => Answer
 ): Promise<Answer[]> {
-  const answers: Answer[] = []
+  const responses: Answer[] = []
   for (const item of items) {
-    if (answers.length > 0 && answers.length % CHUNK_ITEMS === 0) {
-      await nextTurn({ scheduler })
+    if (responses.length > 0 && responses.length % CHUNK_ITEMS === 0) {
+      await yieldToEventLoop({ scheduler })
     }
-    answers.push(answer(item))
+    responses.push(response(item))
   }
-  return answers
+  return responses
 }

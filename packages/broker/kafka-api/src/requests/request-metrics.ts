@@ -47,8 +47,8 @@ export class RequestMetrics {
     instruments.total.observe(sentMs - times.takenMs)
     instruments.queue.observe(times.startedMs - times.takenMs)
     instruments.local.observe(times.handledMs - times.startedMs)
-    instruments.remote.observe(times.answeredMs - times.handledMs)
-    instruments.responseQueue.observe(times.leftMs - times.answeredMs)
+    instruments.remote.observe(times.respondedMs - times.handledMs)
+    instruments.responseQueue.observe(times.leftMs - times.respondedMs)
     instruments.send.observe(sentMs - times.leftMs)
     instruments.bytes.observe(bytes)
   }

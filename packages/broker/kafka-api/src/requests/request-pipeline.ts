@@ -80,8 +80,8 @@ export class RequestPipeline {
 
   /** Whether `take` may be called. */
   get takes(): boolean {
-    const room = this.slots.length < this.requestsMax && this.bytes < this.bytesMax
-    return !this.closed && this.held === undefined && this.pipelined && room && this.pauseTimer === undefined
+    const space = this.slots.length < this.requestsMax && this.bytes < this.bytesMax
+    return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
   }
 
   /** When the last pause ends or ended: until then the client is not to blame that nothing happens. */

@@ -8,14 +8,14 @@ export class RequestTimes {
   readonly takenMs: number
   startedMs: number
   handledMs: number
-  answeredMs: number
+  respondedMs: number
   leftMs: number
 
   constructor(takenMs: number) {
     this.takenMs = takenMs
     this.startedMs = takenMs
     this.handledMs = takenMs
-    this.answeredMs = takenMs
+    this.respondedMs = takenMs
     this.leftMs = takenMs
   }
 }

@@ -31,7 +31,7 @@ import { createTopicCreator, type TopicCreator } from '../metadata/topic-creator
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { AdminForwarder, BrokerPort, MetadataSource } from '../ports.ts'
 import { brokerConnection } from '../requests/request-context.ts'
-import { perRequest, type Question, type StateApi, stateRequest } from './state-requests.ts'
+import { perRequest, type Query, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
 /** A call is not sent again after this time. */
@@ -59,9 +59,9 @@ interface Ports {
   readonly logger: Logger
 }
 
-interface Call extends Question {
+interface Call extends Query {
   readonly giveUpAtMs: number
-  resolve(answer: StateOutcome): void
+  resolve(response: StateOutcome): void
 }
 
 /** A request that is under way. */
@@ -137,7 +137,7 @@ export class ShareStateClient implements ShareStates {
   ): Promise<Answer> {
     const giveUpAtMs = this.#ports.clock.monotonicMs() + GIVE_UP_MS
     return new Promise((resolve) => {
-      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (answer) => resolve(answer as Answer) })
+      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (response) => resolve(response as Answer) })
     })
   }
 
@@ -186,9 +186,9 @@ export class ShareStateClient implements ShareStates {
     this.#flights.add(flight)
     try {
       const { results } = await brokers.ask(broker, api, { version: api.versions.max, request, deadlineMs: ATTEMPT_MS })
-      const answers = results.flatMap(({ partitions }) => partitions)
-      for (const [index, answer] of answers.entries()) {
-        if (flight.calls.delete(order[index]!)) this.#answered(order[index]!, answer)
+      const responses = results.flatMap(({ partitions }) => partitions)
+      for (const [index, response] of responses.entries()) {
+        if (flight.calls.delete(order[index]!)) this.#onResponse(order[index]!, response)
       }
     } catch (error) {
       logger.debug({ coordinator: broker, err: error }, 'A share coordinator did not respond')
@@ -197,15 +197,15 @@ export class ShareStateClient implements ShareStates {
     for (const call of flight.calls) this.#strand(call, `The share coordinator, broker ${broker}, is not responding`)
   }
 
-  #answered(call: Call, answer: StateOutcome): void {
-    const { errorCode, errorMessage } = answer
+  #onResponse(call: Call, response: StateOutcome): void {
+    const { errorCode, errorMessage } = response
     const { topicId, partition } = call.key
     // The coordinator's metadata may be older than ours.
     const isBehind =
       errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       this.#ports.metadata.image.partition(topicId, partition) !== undefined
     if (isBehind || retriable.has(errorCode)) this.#strand(call, errorMessage ?? 'The share coordinator is not ready')
-    else call.resolve(answer)
+    else call.resolve(response)
   }
 
   #strand(call: Call, why: string): void {

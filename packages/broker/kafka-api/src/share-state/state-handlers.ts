@@ -13,14 +13,14 @@ import { MESSAGE_BATCHES_MAX, type StateRequest, type StateResponse } from './st
 export function shareStateApis(coordinator: ShareStates): readonly BrokerApi[] {
   return [
     serve(InitializeShareGroupStateApi, (request) =>
-      askEach(request, (key, start) => coordinator.initialize(key, start))
+      callEach(request, (key, start) => coordinator.initialize(key, start))
     ),
     serve(ReadShareGroupStateApi, (request) =>
-      askEach(request, (key, { leaderEpoch }) => coordinator.read(key, LeaderEpoch(leaderEpoch)), whileRoom())
+      callEach(request, (key, { leaderEpoch }) => coordinator.read(key, LeaderEpoch(leaderEpoch)), whileSpaceLeft())
     ),
-    serve(WriteShareGroupStateApi, (request) => askEach(request, (key, change) => coordinator.write(key, change))),
-    serve(DeleteShareGroupStateApi, (request) => askEach(request, (key) => coordinator.delete(key))),
-    serve(ReadShareGroupStateSummaryApi, (request) => askEach(request, (key) => coordinator.readSummary(key)))
+    serve(WriteShareGroupStateApi, (request) => callEach(request, (key, change) => coordinator.write(key, change))),
+    serve(DeleteShareGroupStateApi, (request) => callEach(request, (key) => coordinator.delete(key))),
+    serve(ReadShareGroupStateSummaryApi, (request) => callEach(request, (key) => coordinator.readSummary(key)))
   ]
 }
 
@@ -31,32 +31,32 @@ function serve<Request, ResponseInput>(
   return { api, handler: { handle } }
 }
 
-async function askEach<Fields, Answer>(
+async function callEach<Fields, Answer>(
   { groupId, topics }: StateRequest<Fields>,
   ask: (key: SharePartitionKey, fields: Fields) => Promise<Answer>,
-  fit: (answer: Answer) => Answer = (answer) => answer
+  fit: (response: Answer) => Answer = (response) => response
 ): Promise<StateResponse<Answer & { readonly partition: number }>> {
   const results = topics.map(async ({ topicId, partitions }) => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       partitions.map((fields) =>
         ask({ groupId, topicId: TopicId(topicId), partition: PartitionIndex(fields.partition) }, fields)
       )
     )
     return {
       topicId,
-      partitions: answers.map((answer, index) => ({ partition: partitions[index]!.partition, ...fit(answer) }))
+      partitions: responses.map((response, index) => ({ partition: partitions[index]!.partition, ...fit(response) }))
     }
   })
   return { results: await Promise.all(results) }
 }
 
 /** Lets states into a response until it is full. The sender asks again for the others. */
-function whileRoom(): (state: SavedState) => SavedState {
-  let room = MESSAGE_BATCHES_MAX
+function whileSpaceLeft(): (state: SavedState) => SavedState {
+  let space = MESSAGE_BATCHES_MAX
   return (state) => {
-    if (room <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The state did not fit in the response')
+    if (space <= 0) return withoutState(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'The state did not fit in the response')
     const taken = { ...state }
-    room -= taken.stateBatches.length
+    space -= taken.stateBatches.length
     return taken
   }
 }

@@ -28,15 +28,15 @@ export type StateApi<Fields, Answer extends StateOutcome> = Api<
 >
 
 /** What is asked about one share partition. */
-export interface Question {
+export interface Query {
   readonly api: StateApi<object, StateOutcome>
   readonly key: SharePartitionKey
   readonly fields: object
 }
 
 /** Divides questions into those that can share a request. */
-export function* perRequest<Asked extends Question>(questions: readonly Asked[]): Generator<readonly Asked[]> {
-  for (const alike of groupBy(questions, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
+export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Generator<readonly Asked[]> {
+  for (const alike of groupBy(queries, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
     let [from, batchCount] = [0, 0]
     for (const [index, { fields }] of alike.entries()) {
       if ('stateBatches' in fields) batchCount += (fields as StateChange).stateBatches.length
@@ -49,13 +49,13 @@ export function* perRequest<Asked extends Question>(questions: readonly Asked[])
 }
 
 /** The request for questions about one group, and the questions in the order in which they are answered. */
-export function stateRequest<Asked extends Question>(
-  questions: readonly Asked[]
+export function stateRequest<Asked extends Query>(
+  queries: readonly Asked[]
 ): { readonly request: StateRequest<object>; readonly order: readonly Asked[] } {
-  const byTopic = groupBy(questions, ({ key }) => key.topicId)
+  const byTopic = groupBy(queries, ({ key }) => key.topicId)
   const topics = Array.from(byTopic, ([topicId, ofTopic]) => ({
     topicId,
     partitions: ofTopic.map(({ key, fields }) => ({ partition: key.partition, ...fields }))
   }))
-  return { request: { groupId: questions[0]!.key.groupId, topics }, order: [...byTopic.values()].flat() }
+  return { request: { groupId: queries[0]!.key.groupId, topics }, order: [...byTopic.values()].flat() }
 }

@@ -2,7 +2,7 @@ import { type BrokerId, groupBy, NO_BROKER, PartitionIndex, TopicId } from '@gre
 import { ErrorCode } from '@gregor/protocol'
 import type { ShareAcknowledgeRequest } from '@gregor/protocol/messages/share-acknowledge'
 import type { LeaderHint } from '@gregor/replication'
-import type { AcknowledgeRequest, PartitionAnswer } from '@gregor/share'
+import type { AcknowledgeRequest, PartitionResponse } from '@gregor/share'
 import { hintedEndpoints, type NodeEndpoint } from '../metadata/endpoints.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -51,11 +51,14 @@ export function readShareRequest(
 /** The answers by their topics. A client that has asked the wrong broker is told the leader (KIP-951). */
 export function shareResponses<Data>(
   { nodeId, metadata: { image } }: ShareMessagePorts,
-  { answers, listener }: { readonly answers: readonly PartitionAnswer[]; readonly listener: string },
-  dataOf: (answer: PartitionAnswer, currentLeader: { readonly leaderId: number; readonly leaderEpoch: number }) => Data
+  { answers, listener }: { readonly answers: readonly PartitionResponse[]; readonly listener: string },
+  dataOf: (
+    response: PartitionResponse,
+    currentLeader: { readonly leaderId: number; readonly leaderEpoch: number }
+  ) => Data
 ): { responses: { topicId: string; partitions: Data[] }[]; nodeEndpoints: NodeEndpoint[] } {
   const hints: LeaderHint[] = []
-  const leaderOf = ({ topicId, partition, leaderEpoch, fetchRefusal, acknowledgeRefusal }: PartitionAnswer) => {
+  const leaderOf = ({ topicId, partition, leaderEpoch, fetchRefusal, acknowledgeRefusal }: PartitionResponse) => {
     const isMisdirected = [fetchRefusal, acknowledgeRefusal].some(
       (refusal) => refusal?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
     )
@@ -68,7 +71,7 @@ export function shareResponses<Data>(
   }
   const responses = [...groupBy(answers, ({ topicId }) => topicId)].map(([topicId, ofTopic]) => ({
     topicId,
-    partitions: ofTopic.map((answer) => dataOf(answer, leaderOf(answer)))
+    partitions: ofTopic.map((response) => dataOf(response, leaderOf(response)))
   }))
   return { responses, nodeEndpoints: hintedEndpoints(image, hints, listener) }
 }

@@ -6,12 +6,12 @@ interface Instance {
   /** Counts changes of the subscriptions; `requested` is computed again when it differs. */
   readonly epoch: number
   readonly requested: RequestedMetrics
-  askedMs: number
+  requestedMs: number
   pushedMs: number
   /** It has requested its subscription and not pushed since. */
   mayPush: boolean
   /** Its last push was refused: it has to request its subscription again, and may do so at once. */
-  mustAsk: boolean
+  mustResubscribe: boolean
   terminating: boolean
 }
 
@@ -25,7 +25,7 @@ export interface PushRequest {
 
 /** A client that has pushed nothing for this many intervals is gone. */
 const MISSED_PUSHES_MAX = 3
-const EXPIRY_LEAST_MS = 60_000
+const EXPIRY_MS_MIN = 60_000
 
 /**
  * The clients that take part in KIP-714, and when each may send its next request: after its interval, except for the first push
@@ -52,10 +52,10 @@ export class ClientInstances {
     { epoch, nowMs }: { readonly epoch: number; readonly nowMs: number }
   ): RequestedMetrics | number {
     const instance = this.#find(instanceId, find, epoch)
-    const early = nowMs - Math.max(instance.askedMs, instance.pushedMs) < instance.requested.pushIntervalMs
-    if (early && !instance.mustAsk) return ErrorCode.THROTTLING_QUOTA_EXCEEDED
-    instance.askedMs = nowMs
-    instance.mustAsk = false
+    const early = nowMs - Math.max(instance.requestedMs, instance.pushedMs) < instance.requested.pushIntervalMs
+    if (early && !instance.mustResubscribe) return ErrorCode.THROTTLING_QUOTA_EXCEEDED
+    instance.requestedMs = nowMs
+    instance.mustResubscribe = false
     instance.mayPush = true
     return instance.requested
   }
@@ -71,23 +71,23 @@ export class ClientInstances {
     instance.mayPush = false
     instance.terminating = terminating
     if (subscriptionId === instance.requested.subscriptionId) return ErrorCode.NONE
-    instance.mustAsk = true
+    instance.mustResubscribe = true
     return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
   }
 
   /** The client has to request its subscription before it pushes again. */
   refused(instanceId: string): void {
     const instance = this.#instances.get(instanceId)
-    if (instance !== undefined) instance.mustAsk = true
+    if (instance !== undefined) instance.mustResubscribe = true
   }
 
   /** Removes clients that are gone. */
   expire(nowMs: number): void {
-    for (const [instanceId, { askedMs, pushedMs, terminating, requested }] of this.#instances) {
-      const patienceMs = terminating
-        ? EXPIRY_LEAST_MS
-        : Math.max(requested.pushIntervalMs * MISSED_PUSHES_MAX, EXPIRY_LEAST_MS)
-      if (nowMs - Math.max(askedMs, pushedMs) >= patienceMs) this.#forget(instanceId)
+    for (const [instanceId, { requestedMs, pushedMs, terminating, requested }] of this.#instances) {
+      const timeoutMs = terminating
+        ? EXPIRY_MS_MIN
+        : Math.max(requested.pushIntervalMs * MISSED_PUSHES_MAX, EXPIRY_MS_MIN)
+      if (nowMs - Math.max(requestedMs, pushedMs) >= timeoutMs) this.#forget(instanceId)
     }
   }
 
@@ -111,5 +111,5 @@ export class ClientInstances {
 function newInstance(epoch: number, requested: RequestedMetrics, known: Instance | undefined): Instance {
   const never = Number.NEGATIVE_INFINITY
   const terminating = known?.terminating ?? false
-  return { epoch, requested, askedMs: never, pushedMs: never, mayPush: true, mustAsk: true, terminating }
+  return { epoch, requested, requestedMs: never, pushedMs: never, mayPush: true, mustResubscribe: true, terminating }
 }

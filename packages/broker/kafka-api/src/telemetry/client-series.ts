@@ -116,8 +116,8 @@ export class ClientSeries {
   }
 }
 
-function newFamily(name: string, { type, help, name: told }: MetricSample): Family {
-  const text = `${help === '' ? told : help} (pushed by clients, KIP-714)`
+function newFamily(name: string, { type, help, name: reported }: MetricSample): Family {
+  const text = `${help === '' ? reported : help} (pushed by clients, KIP-714)`
   return { definition: { name, type, help: text.slice(0, TEXT_MAX), labels: labelNames }, seriesCount: 0 }
 }
 

@@ -84,17 +84,17 @@ export class ClientTelemetry {
     const { clock, random, settings } = this.#options
     const clientInstanceId = request.clientInstanceId === ZERO_TOPIC_ID ? randomUuid(random) : request.clientInstanceId
     const find = () => requestedMetrics(this.#known(), this.#attributes(clientInstanceId, context))
-    const answer = this.#instances.ask(clientInstanceId, find, { epoch: this.#epoch, nowMs: clock.monotonicMs() })
-    if (typeof answer === 'number') return noSubscription(answer)
+    const response = this.#instances.ask(clientInstanceId, find, { epoch: this.#epoch, nowMs: clock.monotonicMs() })
+    if (typeof response === 'number') return noSubscription(response)
     return {
       errorCode: ErrorCode.NONE,
       clientInstanceId,
-      subscriptionId: answer.subscriptionId,
+      subscriptionId: response.subscriptionId,
       acceptedCompressionTypes: compressionTypes,
-      pushIntervalMs: answer.pushIntervalMs,
+      pushIntervalMs: response.pushIntervalMs,
       telemetryMaxBytes: settings['telemetry.max.bytes'],
       deltaTemporality: true,
-      requestedMetrics: answer.metrics
+      requestedMetrics: response.metrics
     }
   }
 

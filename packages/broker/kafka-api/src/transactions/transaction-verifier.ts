@@ -1,4 +1,12 @@
-import { NO_BROKER, type BrokerId, type Clock, groupBy, InTurns, type Logger, type Scheduler } from '@gregor/base'
+import {
+  NO_BROKER,
+  type BrokerId,
+  type Clock,
+  groupBy,
+  TimeSlicedQueue,
+  type Logger,
+  type Scheduler
+} from '@gregor/base'
 import { internalTopics } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -18,7 +26,7 @@ const BATCH_MAX = 200
 /**
  * Requests in flight to one coordinator. With only one, a transaction whose partition of the log is slow would delay all others.
  */
-const UNDER_WAY_MAX = 4
+const IN_FLIGHT_MAX = 4
 
 export interface TransactionVerifierPorts {
   readonly metadata: MetadataSource
@@ -32,16 +40,16 @@ export interface TransactionVerifierPorts {
 
 /** Asks the coordinator of a transactional id, which is the leader of its partition of __transaction_state. */
 export function createTransactionVerifier(ports: TransactionVerifierPorts): TransactionVerifier {
-  const coordinators = new Map<BrokerId, Questions>()
+  const coordinators = new Map<BrokerId, VerificationQueue>()
   return {
     verify: async (write) => {
       const { adds, partitions, transactionalId: key } = write
       const at = { topic: internalTopics.transactionState, key }
       const coordinator = coordinatorPartition(ports.metadata.image, at)?.leader ?? NO_BROKER
       if (coordinator === NO_BROKER) return partitions.map(() => clientCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, adds))
-      let questions = coordinators.get(coordinator)
-      if (questions === undefined) coordinators.set(coordinator, (questions = new Questions(ports, coordinator)))
-      const codeOf = await questions.ask(write)
+      let queries = coordinators.get(coordinator)
+      if (queries === undefined) coordinators.set(coordinator, (queries = new VerificationQueue(ports, coordinator)))
+      const codeOf = await queries.ask(write)
       return partitions.map(({ topic, partition }) => clientCode(codeOf(topic, partition), adds))
     }
   }
@@ -49,7 +57,7 @@ export function createTransactionVerifier(ports: TransactionVerifierPorts): Tran
 
 type CodeOf = (topic: string, partition: number) => number
 
-interface Question {
+interface Query {
   readonly write: TransactionWrite
   readonly answer: (codeOf: CodeOf) => void
 }
@@ -58,19 +66,19 @@ interface Question {
  * Batches the questions for one coordinator: those of one turn of the event loop share a request, as do those that arrive while
  * enough requests are in flight. A thousand producers that write at once need only a few requests.
  */
-class Questions {
+class VerificationQueue {
   readonly #ports: TransactionVerifierPorts
   readonly #coordinator: BrokerId
   /** A response lets hundreds of producers go on, whose batches are appended then. */
-  readonly #answers: InTurns<() => void>
-  #waiting: Question[] = []
-  #underWay = 0
+  readonly #answers: TimeSlicedQueue<() => void>
+  #waiting: Query[] = []
+  #inFlight = 0
   #deferred = false
 
   constructor(ports: TransactionVerifierPorts, coordinator: BrokerId) {
     this.#ports = ports
     this.#coordinator = coordinator
-    this.#answers = new InTurns(ports, (answer) => answer())
+    this.#answers = new TimeSlicedQueue(ports, (answer) => answer())
   }
 
   ask(write: TransactionWrite): Promise<CodeOf> {
@@ -81,7 +89,7 @@ class Questions {
   }
 
   #sendLater(): void {
-    if (this.#deferred || this.#waiting.length === 0 || this.#underWay === UNDER_WAY_MAX) return
+    if (this.#deferred || this.#waiting.length === 0 || this.#inFlight === IN_FLIGHT_MAX) return
     this.#deferred = true
     this.#ports.scheduler.defer(() => {
       this.#deferred = false
@@ -90,28 +98,28 @@ class Questions {
   }
 
   /** A request has each transactional id only once, because the response identifies transactions by it. */
-  #take(): ReadonlyMap<string, Question> {
-    const taken = new Map<string, Question>()
-    const left: Question[] = []
-    for (const question of this.#waiting) {
-      const { transactionalId } = question.write
-      if (taken.size < BATCH_MAX && !taken.has(transactionalId)) taken.set(transactionalId, question)
-      else left.push(question)
+  #take(): ReadonlyMap<string, Query> {
+    const taken = new Map<string, Query>()
+    const left: Query[] = []
+    for (const query of this.#waiting) {
+      const { transactionalId } = query.write
+      if (taken.size < BATCH_MAX && !taken.has(transactionalId)) taken.set(transactionalId, query)
+      else left.push(query)
     }
     this.#waiting = left
     return taken
   }
 
-  async #send(questions: ReadonlyMap<string, Question>): Promise<void> {
-    this.#underWay++
+  async #send(queries: ReadonlyMap<string, Query>): Promise<void> {
+    this.#inFlight++
     this.#sendLater()
-    const answers = await this.#askCoordinator([...questions.values()].map(({ write }) => write))
-    this.#underWay--
-    for (const [transactionalId, { answer }] of questions) this.#answers.add(() => answer(answers(transactionalId)))
+    const responses = await this.#queryCoordinator([...queries.values()].map(({ write }) => write))
+    this.#inFlight--
+    for (const [transactionalId, { answer }] of queries) this.#answers.add(() => answer(responses(transactionalId)))
     this.#sendLater()
   }
 
-  async #askCoordinator(writes: readonly TransactionWrite[]): Promise<(transactionalId: string) => CodeOf> {
+  async #queryCoordinator(writes: readonly TransactionWrite[]): Promise<(transactionalId: string) => CodeOf> {
     const { brokers, logger, timeoutMs } = this.#ports
     const transactions = writes.map(({ transactionalId, producerId, producerEpoch, adds, partitions }) => ({
       transactionalId,
@@ -126,7 +134,7 @@ class Questions {
         request: { transactions },
         deadlineMs: timeoutMs
       })
-      return answered(response)
+      return responded(response)
     } catch (error) {
       const fields = { coordinator: this.#coordinator, transactions: writes.length, err: error }
       logger.debug(fields, 'A transaction coordinator did not respond')
@@ -140,7 +148,7 @@ function topicsOf(partitions: TransactionWrite['partitions']): { name: string; p
   return Array.from(topics, ([name, all]) => ({ name, partitions: all.map(({ partition }) => partition) }))
 }
 
-function answered({
+function responded({
   errorCode,
   resultsByTransaction
 }: AddPartitionsToTxnResponse): (transactionalId: string) => CodeOf {

@@ -86,17 +86,17 @@ function withVerdicts(
   for (const { group, verdicts } of judged) {
     for (const [index, { entry }] of group.entries()) {
       const { errorCode, guard: transactionGuard } = verdicts[index]!
-      const asked = entries[entry]!
+      const requested = entries[entry]!
       if (errorCode === ErrorCode.NONE) {
         guarded[entry] = {
-          ...asked,
+          ...requested,
           transactionGuard,
           transactionVersion: adds ? TransactionVersion.v2 : TransactionVersion.v1
         }
         continue
       }
       refused.set(entry, refusedOutcome(errorCode))
-      if (errorInfo(errorCode).retriable) replicas.postpone(asked)
+      if (errorInfo(errorCode).retriable) replicas.postpone(requested)
     }
   }
   return { entries: guarded.filter((_, index) => !refused.has(index)), refused }

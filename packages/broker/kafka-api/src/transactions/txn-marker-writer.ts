@@ -1,4 +1,11 @@
-import { type Clock, nextTurn, type PartitionIndex, ProducerEpoch, ProducerId, type Scheduler } from '@gregor/base'
+import {
+  type Clock,
+  yieldToEventLoop,
+  type PartitionIndex,
+  ProducerEpoch,
+  ProducerId,
+  type Scheduler
+} from '@gregor/base'
 import { internalTopics } from '@gregor/metadata'
 import { buildEndTransactionBatch, ControlRecordType, ErrorCode } from '@gregor/protocol'
 import type {
@@ -58,7 +65,7 @@ export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
   return async ({ markers }) => {
     const written: Promise<WritableTxnMarkerResult[]>[] = []
     for (let start = 0; start < markers.length; start += MARKERS_PER_TURN) {
-      if (start > 0) await nextTurn(ports)
+      if (start > 0) await yieldToEventLoop(ports)
       written.push(write(ports, markers.slice(start, start + MARKERS_PER_TURN)))
     }
     return { markers: (await Promise.all(written)).flat() }
@@ -68,7 +75,7 @@ export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
 function write(ports: TxnMarkerPorts, markers: readonly WritableTxnMarker[]): Promise<WritableTxnMarkerResult[]> {
   const plan = new MarkerPlan(ports)
   const placed = markers.map((marker) => ({ producerId: marker.producerId, topics: plan.place(marker) }))
-  return plan.carryOut().then((codes) =>
+  return plan.execute().then((codes) =>
     placed.map(({ producerId, topics }) => ({
       producerId,
       topics: topics.map(({ name, partitions }) => ({
@@ -107,14 +114,14 @@ class MarkerPlan {
     }))
   }
 
-  async carryOut(): Promise<number[]> {
+  async execute(): Promise<number[]> {
     const { replicas, timeoutMsMax } = this.#ports
     const entries = this.#entries
     if (entries.length > 0) {
       const outcomes = await new Promise<readonly AppendOutcome[]>((resolve) => {
         replicas.append({ acks: -1, timeoutMs: timeoutMsMax, origin: 'coordinator', entries }, resolve)
       })
-      for (const [index, { errorCode }] of outcomes.entries()) this.#codes[this.#slots[index]!] = answerFor(errorCode)
+      for (const [index, { errorCode }] of outcomes.entries()) this.#codes[this.#slots[index]!] = responseFor(errorCode)
     }
     await Promise.all(this.#asked)
     return this.#codes
@@ -144,6 +151,6 @@ class MarkerPlan {
 }
 
 /** The request has names, not ids: a topic that is deleted in the meantime is unknown by its name. */
-function answerFor(errorCode: number): number {
+function responseFor(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

@@ -33,7 +33,7 @@ export interface Verdict {
 }
 
 /** The most questions about one append: each one after the first means that a transaction has just ended. */
-const QUESTIONS_MAX = 20
+const QUERIES_MAX = 20
 
 const allowed: Verdict = { errorCode: ErrorCode.NONE, guard: undefined }
 
@@ -76,10 +76,10 @@ async function verifyUntilClear(
   const { verifier, clock, scheduler, settings } = ports
   const retryMs = settings['add.partitions.to.txn.retry.backoff.ms']
   const deadlineMs = clock.monotonicMs() + settings['add.partitions.to.txn.retry.backoff.max.ms']
-  for (let question = 1; asked.length > 0; question++) {
+  for (let query = 1; asked.length > 0; query++) {
     const codes = await verifier.verify({ ...writer, partitions: asked.map(({ target }) => target) })
     const ending = writer.adds && codes.includes(ErrorCode.CONCURRENT_TRANSACTIONS) && clock.monotonicMs() < deadlineMs
-    const last = question === QUESTIONS_MAX
+    const last = query === QUERIES_MAX
     const unclear: Asked[] = []
     for (const [index, one] of asked.entries()) {
       const code = codes[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR

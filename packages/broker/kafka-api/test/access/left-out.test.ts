@@ -79,9 +79,9 @@ describe('topics that the client may not describe are in no list', () => {
     const ask = async (names: readonly string[] | null) => {
       const topics = names && names.map((name) => ({ name, topicId: ZERO_TOPIC_ID, partitionIndexes: [0] }))
       const group = { groupId: 'g', topics }
-      const answer = await harness.call(OffsetFetchApi, version, version >= 8 ? { groups: [group] } : { ...group })
-      const { errorCode, topics: told } = version >= 8 ? answer.groups[0]! : answer
-      return { errorCode, topics: told.map(({ name, partitions }) => [name, partitions[0]!.errorCode]) }
+      const response = await harness.call(OffsetFetchApi, version, version >= 8 ? { groups: [group] } : { ...group })
+      const { errorCode, topics: reported } = version >= 8 ? response.groups[0]! : response
+      return { errorCode, topics: reported.map(({ name, partitions }) => [name, partitions[0]!.errorCode]) }
     }
     expect(await ask(null)).toEqual({ errorCode: 0, topics: [['orders', 0]] })
     const topics = [
@@ -204,8 +204,8 @@ test('authorized operations are told of topics that do not exist too', async () 
     includeTopicAuthorizedOperations: true
   }
   expect((await harness.call(MetadataApi, 12, message)).topics).toMatchObject(expected)
-  const asked = { topics: names.map((name) => ({ name })), cursor: null }
-  expect((await harness.call(DescribeTopicPartitionsApi, 0, asked)).topics).toMatchObject(expected)
+  const requested = { topics: names.map((name) => ({ name })), cursor: null }
+  expect((await harness.call(DescribeTopicPartitionsApi, 0, requested)).topics).toMatchObject(expected)
 })
 
 test('authorized operations are those that the client may do (KIP-430)', async () => {

@@ -88,8 +88,8 @@ describe('a change of the cluster', () => {
       { entityType: 'user', entityName: 'alice' },
       { entityType: 'client-id', entityName: null }
     ]
-    const answered = { errorCode: 0, errorMessage: null, entity }
-    harness.controller.answers.set(ApiKey.AlterClientQuotas, { throttleTimeMs: 0, entries: [answered] })
+    const responded = { errorCode: 0, errorMessage: null, entity }
+    harness.controller.answers.set(ApiKey.AlterClientQuotas, { throttleTimeMs: 0, entries: [responded] })
     const ops = [
       { key: 'producer_byte_rate', value: 1024, remove: false },
       { key: 'request_percentage', value: 0, remove: true }
@@ -102,8 +102,8 @@ describe('a change of the cluster', () => {
 
   test('has the names of configs and not their values, and whom an ACL is about', async () => {
     const { harness, lines } = start({ 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' })
-    const answered = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'orders' }
-    harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [answered] })
+    const responded = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'orders' }
+    harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [responded] })
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '4711' }]
     await harness.call(IncrementalAlterConfigsApi, 1, {
       resources: [{ resourceType: 2, resourceName: 'orders', configs }],

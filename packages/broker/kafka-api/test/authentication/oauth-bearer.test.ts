@@ -191,9 +191,9 @@ describe('a token is refused', () => {
 
 describe('the keys of the provider', () => {
   test('sasl.oauthbearer.jwks.endpoint.url: may be in a file, and are read again for a key that is new', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
+    const directory = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
     try {
-      const file = join(folder, 'keys.json')
+      const file = join(directory, 'keys.json')
       writeFileSync(file, await provider.published())
       const { logIn } = await start({ 'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(file).href })
       expect((await logIn(await provider.token())).errorMessage).toBeNull()
@@ -201,7 +201,7 @@ describe('the keys of the provider', () => {
       writeFileSync(file, await provider.published())
       expect((await logIn(await provider.token())).errorMessage).toBeNull()
     } finally {
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     }
   })
 

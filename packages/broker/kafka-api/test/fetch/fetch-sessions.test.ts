@@ -64,13 +64,13 @@ class Client {
   }
 
   finish(context: FetchContext, outcomes: Readonly<Record<number, PartitionOutcome>> = {}) {
-    const answer = context.finish(
+    const response = context.finish(
       context.partitions.map(({ partition }) => outcomes[partition] ?? nothingNew),
       this.now
     )
-    if (!answer.ok) return { error: answer.error }
-    const included = answer.value.included.map((index) => context.partitions[index]!.partition)
-    return { id: answer.value.sessionId, included }
+    if (!response.ok) return { error: response.error }
+    const included = response.value.included.map((index) => context.partitions[index]!.partition)
+    return { id: response.value.sessionId, included }
   }
 }
 

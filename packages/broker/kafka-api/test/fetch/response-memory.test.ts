@@ -11,21 +11,21 @@ function fullMemory() {
   const granted: number[] = []
   shares.answers.take(1000)
   const waiting = (maxWaitMs: number): ResponseMemory => {
-    const room = new ResponseMemory(memory, time, maxWaitMs)
-    expect(room.tryTake(10, 500)).toBe(0)
-    room.wait(10, 500, (bytes) => granted.push(bytes))
-    return room
+    const space = new ResponseMemory(memory, time, maxWaitMs)
+    expect(space.tryTake(10, 500)).toBe(0)
+    space.wait(10, 500, (bytes) => granted.push(bytes))
+    return space
   }
   return { time, shares, granted, waiting }
 }
 
 test('memory that comes in time is taken, and no timer is left', () => {
   const { time, shares, granted, waiting } = fullMemory()
-  const room = waiting(500)
+  const space = waiting(500)
   time.advance(499)
   shares.answers.release(1000)
   expect([granted, shares.answers.usedBytes, time.timerCount]).toEqual([[10], 10, 0])
-  room.took(300)
+  space.took(300)
   expect(shares.answers.usedBytes).toBe(300)
 })
 

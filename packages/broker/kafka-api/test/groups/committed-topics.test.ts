@@ -48,11 +48,11 @@ describe('OffsetCommit', () => {
       const { harness, topicId } = await withFlights()
       const byId = version >= 10
       const partitions = [partition(0, 7), partition(2, 7), partition(1, 8), partition(-1, 7)]
-      const answered = await commit(harness, version, [
+      const responded = await commit(harness, version, [
         { name: 'gone', topicId: byId ? UNKNOWN : ZERO, partitions: [partition(0, 7)] },
         { name: 'flights', topicId: byId ? topicId : ZERO, partitions }
       ])
-      expect(answered).toEqual({
+      expect(responded).toEqual({
         [byId ? UNKNOWN : 'gone']: [`0: ${byId ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION}`],
         [byId ? topicId : 'flights']: [
           `0: ${NONE}`,
@@ -97,12 +97,12 @@ describe('OffsetCommit', () => {
 
 test('what the coordinator answers comes back in the order of the request, named as there', async () => {
   const { harness, topicId } = await withFlights()
-  const asked = [
+  const requested = [
     { name: 'flights', topicId: ZERO, partitions: [partition(5, 1), partition(1, 2), partition(0, 3)] },
     { name: 'gone', topicId: ZERO, partitions: [partition(0, 4)] },
     { name: 'empty', topicId: ZERO, partitions: [] }
   ]
-  const topics = resolveCommittedTopics(asked, { image: harness.cluster.image, byId: false })
+  const topics = resolveCommittedTopics(requested, { image: harness.cluster.image, byId: false })
   expect(topics.complete).toBe(false)
   expect(topics.known).toEqual([{ name: 'flights', topicId, partitions: [partition(1, 2), partition(0, 3)] }])
   const partitions = topics.known[0]!.partitions.map(({ partitionIndex }) => ({

@@ -127,7 +127,7 @@ describe('CreatePartitions', () => {
 
 describe('ElectLeaders', () => {
   const asking = { topicPartitions: [{ topic: 'flights', partitions: [0] }], timeoutMs: 5000 }
-  const answer = (errorCode: number) => {
+  const response = (errorCode: number) => {
     const partitionResult = [{ partitionId: 0, errorCode, errorMessage: null }]
     return { throttleTimeMs: 0, errorCode: 0, replicaElectionResults: [{ topic: 'flights', partitionResult }] }
   }
@@ -138,20 +138,20 @@ describe('ElectLeaders', () => {
   ])('of type $type is answered when this broker knows the leader', async ({ electionType, before }) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [before] })
-    harness.controller.answers.set(ApiKey.ElectLeaders, answer(ErrorCode.NONE))
+    harness.controller.answers.set(ApiKey.ElectLeaders, response(ErrorCode.NONE))
     const elected = harness.call(ElectLeadersApi, 2, { ...asking, electionType })
     expect(await isSettled(elected)).toBe(false)
     const partition = harness.cluster.image.topics.get(topicId)!.partitions[0]!
     harness.cluster.replay([{ ...partition, type: 'partition', leader: BrokerId(1) }])
-    expect(await elected).toEqual(answer(ErrorCode.NONE))
+    expect(await elected).toEqual(response(ErrorCode.NONE))
   })
 
   test('that found nothing to do is answered at once', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [2] })
-    harness.controller.answers.set(ApiKey.ElectLeaders, answer(ErrorCode.ELECTION_NOT_NEEDED))
+    harness.controller.answers.set(ApiKey.ElectLeaders, response(ErrorCode.ELECTION_NOT_NEEDED))
     expect(await harness.call(ElectLeadersApi, 2, { ...asking, electionType: 1 })).toEqual(
-      answer(ErrorCode.ELECTION_NOT_NEEDED)
+      response(ErrorCode.ELECTION_NOT_NEEDED)
     )
   })
 
@@ -181,8 +181,9 @@ describe('changes of configs', () => {
   test('cordoned.log.dirs: names log dirs of the broker, or * for all', async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
-    const answer = { throttleTimeMs: 0, responses: [ok] }
-    for (const api of [ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs]) harness.controller.answers.set(api, answer)
+    const response = { throttleTimeMs: 0, responses: [ok] }
+    for (const api of [ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs])
+      harness.controller.answers.set(api, response)
     const ask = async (value: string | null, configOperation = 0, resourceName = '1') => {
       const configs = [{ name: 'cordoned.log.dirs', value, configOperation }]
       const request = { resources: [{ resourceType: 4, resourceName, configs }, ...resources], validateOnly: false }
@@ -228,7 +229,7 @@ describe('changes of configs', () => {
 
 describe('what the controller has done before it was gone is a success of the request that went on at the next', () => {
   const { UNKNOWN_TOPIC_OR_PARTITION: unknown, INVALID_PARTITIONS, BROKER_ID_NOT_REGISTERED } = ErrorCode
-  const answer = { throttleTimeMs: 0, errorMessage: 'refused' }
+  const response = { throttleTimeMs: 0, errorMessage: 'refused' }
 
   test.each([
     [true, [0, unknown]],
@@ -269,7 +270,7 @@ describe('what the controller has done before it was gone is a success of the re
   ])('UnregisterBroker (the controller moved: %s)', async (moves, code) => {
     const harness = new Harness()
     harness.controller.moves = moves
-    harness.controller.answers.set(ApiKey.UnregisterBroker, { ...answer, errorCode: BROKER_ID_NOT_REGISTERED })
+    harness.controller.answers.set(ApiKey.UnregisterBroker, { ...response, errorCode: BROKER_ID_NOT_REGISTERED })
     expect((await harness.call(UnregisterBrokerApi, 0, { brokerId: 2 })).errorCode).toBe(code)
   })
 })

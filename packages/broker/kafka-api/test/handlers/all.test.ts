@@ -3,12 +3,12 @@ import { expect, test } from '@jest/globals'
 import { API_KEYS } from '@gregor/protocol'
 import { advertisedApis } from '../../src/handlers/all.ts'
 
-const folder = new URL('../../src/handlers/', import.meta.url)
-const numbered = readdirSync(folder).filter((name) => /^\d/.test(name))
+const directory = new URL('../../src/handlers/', import.meta.url)
+const numbered = readdirSync(directory).filter((name) => /^\d/.test(name))
 
 /** The first line of a handler's comment, with the key that its file has: '12 Heartbeat: v0-4'. */
 function titleOf(file: string): string {
-  const [, title] = /^ \* (\w+: v\d+(?:-\d+)?)/m.exec(readFileSync(new URL(file, folder), 'utf8')) ?? []
+  const [, title] = /^ \* (\w+: v\d+(?:-\d+)?)/m.exec(readFileSync(new URL(file, directory), 'utf8')) ?? []
   return `${Number.parseInt(file, 10)} ${title}`
 }
 

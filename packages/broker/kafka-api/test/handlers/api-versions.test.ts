@@ -26,24 +26,24 @@ test('the level of a feature is the one in force; one at level 0 is not', async 
   for (const level of [2, 1, 0]) {
     harness.cluster.replay([featureRecord(feature, level)])
     const { finalizedFeatures } = await harness.call(ApiVersionsApi, 4, software)
-    const told = finalizedFeatures.find(({ name }) => name === feature.name)
-    expect(told?.maxVersionLevel ?? 0).toBe(level)
+    const reported = finalizedFeatures.find(({ name }) => name === feature.name)
+    expect(reported?.maxVersionLevel ?? 0).toBe(level)
   }
 })
 
 test('the APIs for metrics of clients are told while somebody subscribed to some', async () => {
   const harness = new Harness()
-  const told = async () =>
+  const reported = async () =>
     (await harness.call(ApiVersionsApi, 4, software)).apiKeys.filter(({ apiKey }) => apiKey === 71 || apiKey === 72)
   const subscribe = (value: string | undefined) =>
     harness.cluster.replay([
       { type: 'config', resourceType: ConfigResourceType.clientMetrics, resourceName: 'all', key: 'metrics', value }
     ])
-  expect(await told()).toEqual([])
+  expect(await reported()).toEqual([])
   subscribe('*')
-  expect(await told()).toHaveLength(2)
+  expect(await reported()).toHaveLength(2)
   subscribe(undefined)
-  expect(await told()).toEqual([])
+  expect(await reported()).toEqual([])
 })
 
 describe('v5: the client says whom it means', () => {

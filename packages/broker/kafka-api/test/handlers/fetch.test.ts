@@ -90,8 +90,8 @@ describe('a fetch', () => {
     expect(committed.responses[0]!.partitions[0]!.abortedTransactions).toEqual([])
     const [producerId, firstOffset, lastOffset] = [ProducerId(70), Offset(1), Offset(2)]
     harness.replicas.aborted = [{ producerId, firstOffset, lastOffset, lastStableOffset: Offset(3) }]
-    const told = await harness.call(FetchApi, 18, request(topicId, { isolationLevel: 1 }))
-    expect(told.responses[0]!.partitions[0]!.abortedTransactions).toEqual([{ producerId, firstOffset }])
+    const reported = await harness.call(FetchApi, 18, request(topicId, { isolationLevel: 1 }))
+    expect(reported.responses[0]!.partitions[0]!.abortedTransactions).toEqual([{ producerId, firstOffset }])
     expect(harness.replicas.fetches[0]!.readCommitted).toBe(true)
     const uncommitted = await harness.call(FetchApi, 18, request(topicId))
     expect(uncommitted.responses[0]!.partitions[0]!.abortedTransactions).toBeNull()

@@ -77,9 +77,9 @@ describe('committed offsets', () => {
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const committed = await harness.call(OffsetCommitApi, 10, commit([{ topicId }]))
     expect(committed.topics.map((topic) => [topic.topicId, topic.partitions[0]!.errorCode])).toEqual([[topicId, 0]])
-    const asked = (...ids: string[]) => ids.map((id) => ({ topicId: id, partitionIndexes: [0] }))
+    const requested = (...ids: string[]) => ids.map((id) => ({ topicId: id, partitionIndexes: [0] }))
     const byId = await harness.call(OffsetFetchApi, 10, {
-      groups: [{ groupId: 'readers', topics: asked(topicId, UNKNOWN) }]
+      groups: [{ groupId: 'readers', topics: requested(topicId, UNKNOWN) }]
     })
     expect(byId.groups[0]!.topics).toMatchObject([
       { topicId, partitions: [{ committedOffset: 42, metadata: 'here', errorCode: 0 }] },

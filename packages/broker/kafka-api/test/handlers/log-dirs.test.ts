@@ -79,8 +79,8 @@ describe('DescribeLogDirs', () => {
   })
 
   test('leaves out what was not asked for', async () => {
-    const asked = { topics: [{ topic: 'orders', partitions: [2, 9] }] }
-    const { results } = await harness().call(DescribeLogDirsApi, 4, asked)
+    const requested = { topics: [{ topic: 'orders', partitions: [2, 9] }] }
+    const { results } = await harness().call(DescribeLogDirsApi, 4, requested)
     expect(results.map(({ topics }) => topics.map(({ name, partitions }) => [name, partitions.length]))).toEqual([
       [['orders', 1]],
       [],

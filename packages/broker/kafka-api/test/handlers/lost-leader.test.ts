@@ -33,10 +33,10 @@ describe('a leader that this broker has lost touch with', () => {
   test('is not named: the answer waits for the controller to name another', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
-    const asked = Promise.all([ask(harness, 't'), askGroup(harness)])
+    const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
     await later()
     harness.cluster.fence(2, 3)
-    const [metadata, { coordinators }] = await asked
+    const [metadata, { coordinators }] = await requested
     expect(leader(metadata)).toEqual([0, 3])
     expect(coordinators[0]).toMatchObject({ errorCode: 0, nodeId: 3 })
     expect(harness.time.timerCount).toBe(0)
@@ -55,10 +55,10 @@ describe('a leader that this broker has lost touch with', () => {
   test('is no leader when nobody has decided in time, and clients ask again', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), Promise.resolve(false))
-    const asked = Promise.all([ask(harness, 't'), askGroup(harness)])
+    const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
     await later()
     harness.time.advance(600)
-    const [metadata, { coordinators }] = await asked
+    const [metadata, { coordinators }] = await requested
     expect(leader(metadata)).toEqual([ErrorCode.LEADER_NOT_AVAILABLE, -1])
     expect(coordinators[0]).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 })
   })

@@ -112,8 +112,8 @@ describe('topics', () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const wanted = { includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true }
-    const told = await harness.call(MetadataApi, 8, { ...named('flights'), ...wanted })
-    expect([told.clusterAuthorizedOperations, told.topics[0]!.topicAuthorizedOperations]).toEqual([8096, 3576])
+    const reported = await harness.call(MetadataApi, 8, { ...named('flights'), ...wanted })
+    expect([reported.clusterAuthorizedOperations, reported.topics[0]!.topicAuthorizedOperations]).toEqual([8096, 3576])
     const untold = await harness.call(MetadataApi, 8, named('flights'))
     expect([untold.clusterAuthorizedOperations, untold.topics[0]!.topicAuthorizedOperations]).toEqual([
       -(2 ** 31),
@@ -166,10 +166,10 @@ describe('a topic that does not exist', () => {
   test('is created once when many ask at the same time', async () => {
     const harness = new Harness()
     harness.controller.elects = false
-    const asked = Array.from({ length: 5 }, () => harness.call(MetadataApi, 13, named('new')))
+    const requested = Array.from({ length: 5 }, () => harness.call(MetadataApi, 13, named('new')))
     await new Promise(setImmediate)
     harness.time.advance(3000)
-    for (const { topics } of await Promise.all(asked)) {
+    for (const { topics } of await Promise.all(requested)) {
       expect(topics[0]).toMatchObject({ errorCode: 0, partitions: [{ errorCode: ErrorCode.LEADER_NOT_AVAILABLE }] })
     }
     expect(harness.controller.forwarded).toHaveLength(1)

@@ -75,10 +75,10 @@ describe('InitProducerId', () => {
 
   test('never gives an id twice, whatever the order of blocks', async () => {
     const harness = new Harness()
-    const asked = Array.from({ length: 5 }, () => harness.call(InitProducerIdApi, 5, idempotent))
-    const answers = await Promise.all(asked)
-    expect(answers.map(({ producerId }) => producerId)).toEqual([1000, 1001, 2000, 2001, 3000])
-    expect(answers.every(({ errorCode, producerEpoch }) => errorCode === 0 && producerEpoch === 0)).toBe(true)
+    const requested = Array.from({ length: 5 }, () => harness.call(InitProducerIdApi, 5, idempotent))
+    const responses = await Promise.all(requested)
+    expect(responses.map(({ producerId }) => producerId)).toEqual([1000, 1001, 2000, 2001, 3000])
+    expect(responses.every(({ errorCode, producerEpoch }) => errorCode === 0 && producerEpoch === 0)).toBe(true)
   })
 
   test('makes the producer try again while there is no controller, and works after', async () => {

@@ -62,19 +62,19 @@ describe('quotas are found', () => {
     ['of users twice', [any('user'), any('user')], 'INVALID_REQUEST', 'cannot appear more than once'],
     ['of users and addresses', [any('user'), any('ip')], 'INVALID_REQUEST', 'IP filter component']
   ])('but not %s', async (_, components, error, message) => {
-    const answer = await harness.call(DescribeClientQuotasApi, 1, { components, strict: false })
-    expect([nameOf(answer.errorCode), answer.entries]).toEqual([error, null])
-    expect(answer.errorMessage).toContain(message)
+    const response = await harness.call(DescribeClientQuotasApi, 1, { components, strict: false })
+    expect([nameOf(response.errorCode), response.entries]).toEqual([error, null])
+    expect(response.errorMessage).toContain(message)
   })
 })
 
 test('quotas are changed by the controller', async () => {
   const harness = new Harness()
   const entity = [{ entityType: 'user', entityName: 'a' }]
-  const answer = { throttleTimeMs: 0, entries: [{ errorCode: 0, errorMessage: null, entity }] }
-  harness.controller.answers.set(ApiKey.AlterClientQuotas, answer)
+  const response = { throttleTimeMs: 0, entries: [{ errorCode: 0, errorMessage: null, entity }] }
+  harness.controller.answers.set(ApiKey.AlterClientQuotas, response)
   const request = { entries: [{ entity, ops: [] }], validateOnly: false }
-  expect(await harness.call(AlterClientQuotasApi, 1, request)).toEqual(answer)
+  expect(await harness.call(AlterClientQuotasApi, 1, request)).toEqual(response)
   harness.controller.reachable = false
   expect((await harness.call(AlterClientQuotasApi, 1, request)).entries).toMatchObject([
     { errorCode: ErrorCode.REQUEST_TIMED_OUT, entity }
@@ -136,8 +136,8 @@ describe('a consumer over its quota', () => {
     const fetch = async (sessionId = 0, sessionEpoch = -1) => {
       const topics = sessionEpoch > 0 ? [] : [{ topicId, partitions }]
       const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1_000_000, sessionId, sessionEpoch, topics }
-      const { responses, ...answer } = await harness.call(FetchApi, 18, request)
-      return { ...answer, bytes: responses[0]?.partitions[0]?.records?.length ?? 0 }
+      const { responses, ...response } = await harness.call(FetchApi, 18, request)
+      return { ...response, bytes: responses[0]?.partitions[0]?.records?.length ?? 0 }
     }
     return { harness, fetch }
   }

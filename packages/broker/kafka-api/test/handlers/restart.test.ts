@@ -44,7 +44,7 @@ function broker2Serves(harness: Harness): void {
 }
 
 /** The leader that each API names. */
-const questions = {
+const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })
     return topics[0]!.partitions[0]!.leaderId
@@ -70,16 +70,16 @@ function watched<Value>(promise: Promise<Value>): { readonly answer: Promise<Val
   return watch
 }
 
-describe.each(Object.entries(questions))('while brokers start, %s', (_api, ask) => {
+describe.each(Object.entries(queries))('while brokers start, %s', (_api, ask) => {
   test('names the leader that comes a moment later', async () => {
     const harness = restarted()
-    const asked = watched(ask(harness, 'of-2'))
+    const requested = watched(ask(harness, 'of-2'))
     unfence(harness, 1)
     harness.time.advance(300)
     await later()
-    expect(asked.done).toBe(false)
+    expect(requested.done).toBe(false)
     broker2Serves(harness)
-    expect(await asked.answer).toBe(2)
+    expect(await requested.answer).toBe(2)
     expect(harness.time.timerCount).toBe(0)
   })
 
@@ -88,22 +88,22 @@ describe.each(Object.entries(questions))('while brokers start, %s', (_api, ask) 
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)
     harness.cluster.addBroker({ id: 1, fenced: true })
-    const asked = watched(ask(harness, 'of-2'))
+    const requested = watched(ask(harness, 'of-2'))
     harness.cluster.fence(2, -1)
     unfence(harness, 1)
     harness.time.advance(100)
     await later()
-    expect(asked.done).toBe(false)
+    expect(requested.done).toBe(false)
     broker2Serves(harness)
-    expect(await asked.answer).toBe(2)
+    expect(await requested.answer).toBe(2)
   })
 
   test('waits for five seconds at most for one that does not register', async () => {
     const harness = restarted()
     unfence(harness, 1)
-    const asked = ask(harness, 'of-2')
+    const requested = ask(harness, 'of-2')
     harness.time.advance(5_000)
-    expect(await asked).toBe(NO_BROKER)
+    expect(await requested).toBe(NO_BROKER)
     // Nor does anybody wait for it again.
     expect(await ask(harness, 'of-2')).toBe(NO_BROKER)
   })
@@ -113,7 +113,7 @@ describe('nobody waits', () => {
   test('for a replica that was gone before', async () => {
     const harness = restarted()
     unfence(harness, 1)
-    expect(await questions.Metadata(harness, 'of-3')).toBe(NO_BROKER)
+    expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
   })
 
   test('for the only replica when its broker dies', async () => {
@@ -121,7 +121,7 @@ describe('nobody waits', () => {
     unfence(harness, 1)
     broker2Serves(harness)
     harness.cluster.fence(2, -1)
-    expect(await questions.Metadata(harness, 'of-2')).toBe(NO_BROKER)
+    expect(await queries.Metadata(harness, 'of-2')).toBe(NO_BROKER)
   })
 
   // A snapshot replaces the whole image, and a request may still hold the partitions of the old one.
@@ -140,17 +140,17 @@ describe('nobody waits', () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 't', leaders: [-1], elr: [2], isr: [] })
     harness.cluster.fence(2, -1)
-    expect(await questions.Metadata(harness, 't')).toBe(NO_BROKER)
+    expect(await queries.Metadata(harness, 't')).toBe(NO_BROKER)
   })
 })
 
 test('a broker that starts names no empty cluster, but waits until it serves', async () => {
   const harness = restarted()
-  const asked = [
+  const requested = [
     harness.call(MetadataApi, 13, { topics: [] }),
     harness.call(DescribeClusterApi, 2, { includeClusterAuthorizedOperations: false })
   ]
   await later()
   unfence(harness, 1)
-  for (const { brokers } of await Promise.all(asked)) expect(brokers.length).toBeGreaterThan(0)
+  for (const { brokers } of await Promise.all(requested)) expect(brokers.length).toBeGreaterThan(0)
 })

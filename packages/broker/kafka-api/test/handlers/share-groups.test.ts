@@ -49,8 +49,8 @@ function alter(harness: Harness, startOffset: number) {
 const forget = (harness: Harness) =>
   harness.call(DeleteShareGroupOffsetsApi, 0, { groupId, topics: names.map((topicName) => ({ topicName })) })
 
-async function offsets(harness: Harness, asked?: readonly string[]) {
-  const topics = asked?.map((topicName) => ({ topicName, partitions: [0] })) ?? null
+async function offsets(harness: Harness, requested?: readonly string[]) {
+  const topics = requested?.map((topicName) => ({ topicName, partitions: [0] })) ?? null
   const { groups } = await harness.call(DescribeShareGroupOffsetsApi, 1, { groups: [{ groupId, topics }] })
   return groups[0]!.topics.map(({ topicName, partitions: [first] }) => [
     topicName,

@@ -98,10 +98,10 @@ describe('WriteTxnMarkers', () => {
   test('answers when the last of them is kept', async () => {
     const { harness } = setUp()
     harness.replicas.held = []
-    let answered = false
-    const call = harness.call(WriteTxnMarkersApi, 2, { markers: [marker()] }).then(() => (answered = true))
+    let responded = false
+    const call = harness.call(WriteTxnMarkersApi, 2, { markers: [marker()] }).then(() => (responded = true))
     while (harness.replicas.held.length === 0) await new Promise(setImmediate)
-    expect(answered).toBe(false)
+    expect(responded).toBe(false)
     harness.replicas.held[0]!()
     await call
   })

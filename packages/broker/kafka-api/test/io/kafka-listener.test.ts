@@ -351,11 +351,11 @@ describe('limits', () => {
     const second = await connect(port)
     expect(await answers(first)).toBe(true)
     let served = false
-    const answered = answers(second).then((yes) => (served = yes))
+    const responded = answers(second).then((yes) => (served = yes))
     for (let round = 0; round < 20; round++) await first.call(MetadataApi, 9, anyTopics)
     expect(served).toBe(false)
     harness.time.advance(1000)
-    expect(await answered).toBe(true)
+    expect(await responded).toBe(true)
   })
 })
 

@@ -55,7 +55,7 @@ test('gregor.memory.max.bytes: requests wait for those that have the memory, and
   held[1]!()
   while (held.length < 3) await turn()
   held[2]!()
-  for (const answer of answers) expect((await answer).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
+  for (const response of answers) expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
 })
 
 test('who does not send the rest of a request is closed when others have waited for long', async () => {
@@ -67,12 +67,12 @@ test('who does not send the rest of a request is closed when others have waited 
   harness.time.advance(60_000)
   expect(stuck.closed).toBe(false)
   const waiting = await connect()
-  const answer = waiting.call(ProduceApi, 13, produceTo(topicId))
+  const response = waiting.call(ProduceApi, 13, produceTo(topicId))
   while (harness.logger.lines.length === 0) {
     harness.time.advance(5000)
     await turn()
   }
   await stuck.untilClosed()
   expect(harness.logger.lines).toEqual([expect.stringContaining('did not send the rest of a request within')])
-  expect((await answer).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
+  expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
 })

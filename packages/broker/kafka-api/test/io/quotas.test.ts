@@ -46,7 +46,7 @@ describe('the connection of a client that has exceeded its quota', () => {
     const [muted, other] = [await connect(), await connect()]
     const { throttleTimeMs } = await muted.call(ProduceApi, 13, produceTo(topicId))
     expect(throttleTimeMs).toBeGreaterThan(10_000)
-    const answered = muted.received.length
+    const responded = muted.received.length
     muted.socket.write(
       Buffer.concat([muted.frame(MetadataApi, 13, anyTopics), muted.frame(MetadataApi, 13, anyTopics)])
     )
@@ -56,7 +56,7 @@ describe('the connection of a client that has exceeded its quota', () => {
     await askOther()
     harness.time.advance(throttleTimeMs - 1)
     await askOther()
-    expect(muted.received).toHaveLength(answered)
+    expect(muted.received).toHaveLength(responded)
     harness.time.advance(1)
     for (const correlationId of [2, 3]) {
       expect(decodeResponse(MetadataApi, (await muted.next())!, 13).correlationId).toBe(correlationId)

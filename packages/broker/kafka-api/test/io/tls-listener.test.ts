@@ -65,7 +65,7 @@ async function call(port: number, options: ConnectionOptions = {}): Promise<TLSS
   return (await client.next()) === undefined ? 'closed' : socket
 }
 
-async function told(lines: readonly string[], text: RegExp): Promise<void> {
+async function reported(lines: readonly string[], text: RegExp): Promise<void> {
   while (!lines.some((line) => text.test(line))) await new Promise((resolve) => setTimeout(resolve, 10))
 }
 
@@ -90,7 +90,7 @@ describe('a listener with TLS', () => {
     expect(await call(port, identity(alice))).not.toBe('closed')
     expect(lines.join()).toContain('User:ALICE')
     expect(await call(port, identity(authority.issue('/CN=bob')))).toBe('closed')
-    await told(lines, /no rule in ssl\.principal\.mapping\.rules matches CN=bob/)
+    await reported(lines, /no rule in ssl\.principal\.mapping\.rules matches CN=bob/)
   })
 
   test.each([
@@ -100,7 +100,7 @@ describe('a listener with TLS', () => {
   ])('ssl.client.auth: %s refuses %s, and says so in the log', async (clientAuth, _, issuer, line) => {
     const { port, lines } = await start({ 'ssl.client.auth': clientAuth })
     expect(await call(port, issuer && identity(issuer.issue('/CN=mallory')))).toBe('closed')
-    await told(lines, line)
+    await reported(lines, line)
     expect(lines.filter((text) => line.test(text))).toEqual([
       expect.stringMatching(/"address":"127\.0\.0\.1","port":\d+.*"outcome":"refused"/)
     ])
@@ -117,7 +117,7 @@ describe('a listener with TLS', () => {
     const client = await TestClient.connect(port)
     client.socket.write(client.frame(MetadataApi, 9, { topics: null }))
     await client.untilClosed()
-    await told(lines, /sent a plaintext request.*security\.protocol/)
+    await reported(lines, /sent a plaintext request.*security\.protocol/)
   })
 
   test('a health check that only connects is no failure', async () => {

@@ -83,15 +83,15 @@ describe('the connection quota', () => {
     test('its own limits hold where those of the broker do not', () => {
       const { of } = start({ [ownMax]: '2' }, { 'max.connections': 0 })
       const external = of('EXTERNAL', true)
-      const answers = [admitted(external), admitted(external), admitted(external)]
-      expect(answers).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { refusedBy: 'max.connections of this listener' }])
+      const responses = [admitted(external), admitted(external), admitted(external)]
+      expect(responses).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { refusedBy: 'max.connections of this listener' }])
     })
 
     test('new connections come at its own rate', () => {
       const { of } = start({ 'listener.name.external.max.connection.creation.rate': '2' })
       const external = of('EXTERNAL')
-      const answers = Array.from({ length: 4 }, () => admitted(external, 5000))
-      expect(answers).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { delayMs: 500 }, { delayMs: 1000 }])
+      const responses = Array.from({ length: 4 }, () => admitted(external, 5000))
+      expect(responses).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { delayMs: 500 }, { delayMs: 1000 }])
       expect(admitted(of('INTERNAL'), 5000)).toEqual({ delayMs: 0 })
     })
   })

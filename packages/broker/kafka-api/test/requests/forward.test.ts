@@ -17,7 +17,7 @@ describe('a forwarded request', () => {
   test('that no controller answers is REQUEST_TIMED_OUT', async () => {
     const harness = new Harness()
     harness.controller.reachable = false
-    const answer = await harness.call(UnregisterBrokerApi, 0, { brokerId: 1 })
-    expect(answer.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
+    const response = await harness.call(UnregisterBrokerApi, 0, { brokerId: 1 })
+    expect(response.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
   })
 })

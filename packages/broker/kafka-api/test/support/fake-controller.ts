@@ -33,16 +33,16 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
     request: RequestInput,
-    { onSentAgain, ...options }: Parameters<AdminForwarder['forward']>[3]
+    { onResent, ...options }: Parameters<AdminForwarder['forward']>[3]
   ): Promise<Response> {
     this.forwarded.push({ apiKey: api.key, version, request, ...options })
-    if (this.moves) onSentAgain?.()
+    if (this.moves) onResent?.()
     if (!this.reachable) return Promise.reject(new Error('no controller'))
-    const answer =
+    const response =
       this.answers.get(api.key) ??
       (api.key === ApiKey.CreateTopics ? this.createTopics(request as CreateTopicsRequestInput) : undefined)
-    if (answer === undefined) return Promise.reject(new Error(`the test has no answer to ${api.name}`))
-    return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer as Response)
+    if (response === undefined) return Promise.reject(new Error(`the test has no answer to ${api.name}`))
+    return response instanceof Error ? Promise.reject(response) : Promise.resolve(response as Response)
   }
 
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }> {

@@ -28,9 +28,9 @@ export class TokenProvider {
   private constructor(certificate: IssuedCertificate | undefined) {
     const answer: RequestListener = (request, response) => {
       this.requests++
-      const answered = request.method === 'POST' ? this.#granted(request) : this.published()
+      const responded = request.method === 'POST' ? this.#granted(request) : this.published()
       response.setHeader('content-type', 'application/json')
-      void answered.then((body) => response.end(body))
+      void responded.then((body) => response.end(body))
     }
     const pem = certificate && readFileSync(certificate.file)
     this.#protocol = pem === undefined ? 'http' : 'https'

@@ -117,15 +117,15 @@ const rate: Told = {
 
 describe('what a client is asked for', () => {
   test('nothing without a subscription; it gets an id, and asks again later', () => {
-    const answer = ask()
-    expect(answer).toMatchObject({
+    const response = ask()
+    expect(response).toMatchObject({
       errorCode: 0,
       pushIntervalMs: 300_000,
       requestedMetrics: [],
       deltaTemporality: true
     })
-    expect(answer.acceptedCompressionTypes).toEqual([4, 3, 1, 2])
-    expect(answer.clientInstanceId).not.toBe(ZERO_TOPIC_ID)
+    expect(response.acceptedCompressionTypes).toEqual([4, 3, 1, 2])
+    expect(response.clientInstanceId).not.toBe(ZERO_TOPIC_ID)
   })
 
   test('the metrics of all subscriptions that mean it, as often as the most eager one wants', () => {

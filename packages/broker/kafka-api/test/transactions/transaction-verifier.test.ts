@@ -79,8 +79,8 @@ test('producers whose transactions were verified together go on in several turns
 
 test('each question gets its own answer, also two about one transactional id', async () => {
   const { coordinators, verify } = verifying()
-  const answers = await Promise.all([verify('a', 0), verify('a', 9), verify('b', 9), verify('c', 0)])
-  expect(answers).toEqual([[0], [ErrorCode.TRANSACTION_ABORTABLE], [ErrorCode.TRANSACTION_ABORTABLE], [0]])
+  const responses = await Promise.all([verify('a', 0), verify('a', 9), verify('b', 9), verify('c', 0)])
+  expect(responses).toEqual([[0], [ErrorCode.TRANSACTION_ABORTABLE], [ErrorCode.TRANSACTION_ABORTABLE], [0]])
   expect(coordinators.asked.map((each) => each.map(({ transactionalId }) => transactionalId))).toEqual([
     ['a', 'b', 'c'],
     ['a']

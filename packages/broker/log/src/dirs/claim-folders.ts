@@ -58,7 +58,7 @@ export async function claimFolders(options: ClaimFoldersOptions): Promise<Claime
 }
 
 async function claim(folder: string, { locks, fileSystem, logger }: ClaimFoldersOptions): Promise<FolderLock> {
-  await fileSystem.makeFolder(folder)
+  await fileSystem.makeDirectory(folder)
   const lock = await locks.acquire(folder)
   if (lock.weakness !== undefined) {
     logger.warn(

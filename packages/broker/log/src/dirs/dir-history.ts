@@ -91,7 +91,7 @@ export class DirHistory {
       const marks = new Set(this.#marks)
       edit(marks)
       if (textOf(marks) === textOf(this.#marks)) return
-      await this.#fileSystem.makeFolder(dirname(this.#path))
+      await this.#fileSystem.makeDirectory(dirname(this.#path))
       await this.#fileSystem.replaceFile(this.#path, textOf(marks))
       this.#marks = marks
     }

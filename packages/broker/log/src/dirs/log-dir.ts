@@ -306,7 +306,7 @@ export class LogDir implements LogHost {
     this.#unopened.set(name, undefined)
     this.#unidentified.add(name)
     try {
-      await this.#context.services.fileSystem.makeFolder(join(this.path, name))
+      await this.#context.services.fileSystem.makeDirectory(join(this.path, name))
     } catch (error) {
       this.#forgetUnopened(name)
       throw error
@@ -326,7 +326,7 @@ export class LogDir implements LogHost {
       return
     }
     // After a crash the empty folder may be there again, which does no harm.
-    await this.#context.services.fileSystem.removeFolder(log.folder)
+    await this.#context.services.fileSystem.removeDirectory(log.folder)
     this.#logs.delete(name)
     await this.#checkpoints.forget(name)
   }
@@ -336,7 +336,7 @@ export class LogDir implements LogHost {
     const { fileSystem } = this.#context.services
     const path = join(this.path, name)
     if (!this.#unidentified.has(name) || (await fileSystem.list(path)).length > 0) return
-    await fileSystem.removeFolder(path)
+    await fileSystem.removeDirectory(path)
     this.#forgetUnopened(name)
   }
 
@@ -365,7 +365,7 @@ export class LogDir implements LogHost {
     const aside = join(this.path, options.suffix(name, randomUuid(random)))
     await files.forgetFolder(join(this.path, name))
     await fileSystem.rename(join(this.path, name), aside)
-    await fileSystem.syncFolder(this.path)
+    await fileSystem.syncDirectory(this.path)
     const topicId = this.#logs.get(name)?.identity.topicId
     options.onAside?.()
     const { delayMs } = options
@@ -391,12 +391,12 @@ export class LogDir implements LogHost {
     const folder = join(this.path, futureFolder(name, Buffer.from(random.bytes(16)).toString('hex')))
     impatient.add(folder)
     try {
-      await fileSystem.makeFolder(folder)
+      await fileSystem.makeDirectory(folder)
       await fileSystem.replaceFile(join(folder, PARTITION_METADATA_FILE), formatPartitionMetadata(topicId))
       return folder
     } catch (error) {
       impatient.delete(folder)
-      await fileSystem.removeFolder(folder).catch(() => undefined)
+      await fileSystem.removeDirectory(folder).catch(() => undefined)
       throw error
     }
   }
@@ -405,7 +405,7 @@ export class LogDir implements LogHost {
   async removeFuture(folder: string, name: string): Promise<void> {
     const { fileSystem, files } = this.#context.services
     await files.forgetFolder(folder)
-    await fileSystem.removeFolder(folder)
+    await fileSystem.removeDirectory(folder)
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
@@ -420,7 +420,7 @@ export class LogDir implements LogHost {
     await fileSystem.rename(copy.folder, join(this.path, name))
     // If the other dir fails now, the log can be opened here.
     this.#unopened.set(name, copy.topicId)
-    await fileSystem.syncFolder(this.path)
+    await fileSystem.syncDirectory(this.path)
   }
 
   /** Serves a log that was open in another dir. */
@@ -442,7 +442,7 @@ export class LogDir implements LogHost {
   /** Removes the folder of a deleted log, one at a time: there may be thousands. The next start removes what is left. */
   #removeFolder(path: string): Promise<void> {
     return this.#removing.run(async () => {
-      if (!this.#background.isStopped) await this.#context.services.fileSystem.removeFolder(path)
+      if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)
     })
   }
 

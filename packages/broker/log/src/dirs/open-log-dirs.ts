@@ -86,7 +86,7 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
  */
 async function lockAndRead(path: string, { settings, services }: LogDirContext): Promise<FoundLogDir> {
   const { fileSystem, logger } = services
-  await fileSystem.makeFolder(path)
+  await fileSystem.makeDirectory(path)
   const lock = await settings.locks.acquire(path)
   try {
     const reservedBytes = settings['log.dir.reserved.bytes']
@@ -123,7 +123,7 @@ async function takeCleanMarker(fileSystem: FileSystem, folder: string): Promise<
   const text = await readText(fileSystem, path)
   if (text === undefined) return undefined
   await fileSystem.remove(path)
-  await fileSystem.syncFolder(folder)
+  await fileSystem.syncDirectory(folder)
   return parseCleanShutdown(text)
 }
 

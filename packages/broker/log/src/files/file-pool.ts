@@ -1,4 +1,4 @@
-import { type FileHandle, type FileSystem, Gates, type Scheduler, type Timer } from '@gregor/base'
+import { type FileHandle, type FileSystem, KeyedSemaphore, type Scheduler, type Timer } from '@gregor/base'
 
 interface PooledFile {
   readonly path: string
@@ -29,13 +29,13 @@ export class FilePool {
   /** Least recently used first. */
   readonly #files = new Map<string, PooledFile>()
   /** Limits the users of files, by log dir. */
-  readonly #gates: Gates<string | undefined>
+  readonly #gates: KeyedSemaphore<string | undefined>
   #sweep: Timer | undefined
   #closed = false
 
   constructor(options: FilePoolOptions) {
     this.#options = options
-    this.#gates = new Gates(Math.max(1, Math.floor(options.openMax / options.dirs)))
+    this.#gates = new KeyedSemaphore(Math.max(1, Math.floor(options.openMax / options.dirs)))
   }
 
   get openFiles(): number {

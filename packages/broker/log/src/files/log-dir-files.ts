@@ -2,9 +2,9 @@ import { dirname } from 'node:path'
 import {
   type Clock,
   type FileSystem,
-  Gates,
+  KeyedSemaphore,
   type Logger,
-  type PassingCode,
+  type TransientErrorCode,
   type Scheduler,
   ShortageRetry
 } from '@gregor/base'
@@ -41,7 +41,7 @@ export interface LogDirFiles {
 }
 
 /** There is no room on the disk, or none for this user. */
-export const ROOM_CODES: readonly PassingCode[] = ['ENOSPC', 'EDQUOT']
+export const ROOM_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
 
 /**
  * Puts the layers between the logs and their disks. An operation passes them from the last to the first:
@@ -84,8 +84,8 @@ const KEPT_FOR_RECORDS = 2
  * the other disks. Operations that make records durable do not wait for the others.
  */
 export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], operationsMax: number): FileSystem {
-  const all = new Gates<string>(operationsMax)
-  const others = new Gates<string>(Math.max(1, operationsMax - KEPT_FOR_RECORDS))
+  const all = new KeyedSemaphore<string>(operationsMax)
+  const others = new KeyedSemaphore<string>(Math.max(1, operationsMax - KEPT_FOR_RECORDS))
   return wrapFileSystem(inner, ({ kind, path }, work) => {
     const dir = dirOf(path)
     if (dir === undefined) return work()
@@ -98,7 +98,7 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
  * After these errors a sync may have dropped the data, and would succeed when repeated: the data must be written again
  * first.
  */
-const LOSSY_SYNC_CODES: ReadonlySet<PassingCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
+const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**
  * Repeats operations that fail because something is short, until they succeed. All of them can be repeated, since
@@ -118,5 +118,5 @@ function retriedFiles(
     kind === 'close' ? work() : run(path, work, kind === 'sync')
   )
   // A sync of a folder drops no data.
-  return { ...files, syncFolder: (path) => run(path, () => inner.syncFolder(path), false) }
+  return { ...files, syncDirectory: (path) => run(path, () => inner.syncDirectory(path), false) }
 }

@@ -1,4 +1,4 @@
-import { asError, type FileHandle, type FileSystem, passingCode } from '@gregor/base'
+import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@gregor/base'
 import { errorCode, FolderLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
@@ -24,7 +24,7 @@ export function isUnusable(error: unknown): boolean {
 
 /** Whether an error comes from the system and is not temporary. */
 function isLastingError(error: unknown): boolean {
-  return /^E[A-Z0-9]+$/.test(errorCode(error) ?? '') && passingCode(error) === undefined
+  return /^E[A-Z0-9]+$/.test(errorCode(error) ?? '') && transientErrorCode(error) === undefined
 }
 
 /** The error with which the process ends: it cannot run without the log dir. */

@@ -170,14 +170,14 @@ class SimulatedDisk implements MemoryFileSystem {
     this.#names.delete(path)
   }
 
-  async removeFolder(path: string): Promise<void> {
+  async removeDirectory(path: string): Promise<void> {
     await this.#begin('remove', path)
     for (const child of Array.from(this.#names.keys())) {
       if (child === path || child.startsWith(`${path}/`)) this.#names.delete(child)
     }
   }
 
-  async makeFolder(path: string): Promise<void> {
+  async makeDirectory(path: string): Promise<void> {
     await this.#begin('folder', path)
     for (let folder = path; !this.#names.has(folder); folder = dirname(folder)) {
       this.#names.set(folder, 'folder')
@@ -210,7 +210,7 @@ class SimulatedDisk implements MemoryFileSystem {
     return Infinity
   }
 
-  async syncFolder(path: string): Promise<void> {
+  async syncDirectory(path: string): Promise<void> {
     await this.#begin('sync', path)
     this.#requireFolder(path)
     this.#syncNames(path)

@@ -60,8 +60,8 @@ export class SurveyedFiles {
       replaceFile: (path, content) => this.#changing(path).replaceFile(path, content),
       rename: (from, to) => this.#changing(from, to).rename(from, to),
       remove: (path) => this.#changing(path).remove(path),
-      removeFolder: (path) => this.#changing(path).removeFolder(path),
-      makeFolder: (path) => this.#changing(path).makeFolder(path)
+      removeDirectory: (path) => this.#changing(path).removeDirectory(path),
+      makeDirectory: (path) => this.#changing(path).makeDirectory(path)
     }
   }
 

@@ -29,11 +29,11 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
     replaceFile: (path, content) => wrapper({ kind: 'replace', path }, () => inner.replaceFile(path, content)),
     rename: (from, to) => wrapper({ kind: 'rename', path: from }, () => inner.rename(from, to)),
     remove: (path) => wrapper({ kind: 'remove', path }, () => inner.remove(path)),
-    removeFolder: (path) => wrapper({ kind: 'remove', path }, () => inner.removeFolder(path)),
-    makeFolder: (path) => wrapper({ kind: 'folder', path }, () => inner.makeFolder(path)),
+    removeDirectory: (path) => wrapper({ kind: 'remove', path }, () => inner.removeDirectory(path)),
+    makeDirectory: (path) => wrapper({ kind: 'folder', path }, () => inner.makeDirectory(path)),
     list: (path) => wrapper({ kind: 'look', path }, () => inner.list(path)),
     stat: (path) => wrapper({ kind: 'look', path }, () => inner.stat(path)),
-    syncFolder: (path) => wrapper({ kind: 'sync', path }, () => inner.syncFolder(path)),
+    syncDirectory: (path) => wrapper({ kind: 'sync', path }, () => inner.syncDirectory(path)),
     freeBytes: (path) => wrapper({ kind: 'look', path }, () => inner.freeBytes(path)),
     totalBytes: (path) => wrapper({ kind: 'look', path }, () => inner.totalBytes(path))
   }

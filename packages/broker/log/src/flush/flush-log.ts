@@ -150,7 +150,7 @@ async function writeSegment(
     if (sync) await syncSegment(file, segment)
   })
   if (sync && !segment.nameDurable) {
-    await services.fileSystem.syncFolder(state.folder)
+    await services.fileSystem.syncDirectory(state.folder)
     segment.nameDurable = true
   }
   state.diskSpace.wrote(to - segment.writtenBytes)
@@ -166,6 +166,6 @@ async function completeSegment(state: LogState, services: LogServices, closing: 
   indexMaxTimestamp(segment)
   await persistIndexes(segment, services, { sync: true })
   await allEnded([writeSnapshot(state, services, closing), saveEpochs(state, services)])
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   advance(state, segment.nextOffset, true)
 }

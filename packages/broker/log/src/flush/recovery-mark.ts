@@ -40,7 +40,7 @@ export async function placeMark(state: LogState, services: LogServices, mark: Re
   )
   if (segment === undefined) return
   await allEnded([persistIndexes(segment, services, { sync: true }), saveEpochs(state, services)])
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   await writeSnapshot(state, services, mark)
   const previous = state.markOffset
   segment.markedBytes = mark.sizeBytes

@@ -46,7 +46,7 @@ export async function persistIndexes(
     services.indexMemory.touch(index)
   }
   await allEnded([persist(offsetIndex), persist(timeIndex), persist(transactionIndex)])
-  if (options.sync && transactionIndex.count > 0) await services.fileSystem.syncFolder(segment.folder)
+  if (options.sync && transactionIndex.count > 0) await services.fileSystem.syncDirectory(segment.folder)
 }
 
 /**
@@ -65,7 +65,7 @@ export async function replaceTransactionIndex(segment: Segment, services: LogSer
   await services.files.forget(index.path)
   if ((await services.fileSystem.stat(index.path)) === undefined) return
   await services.fileSystem.remove(index.path)
-  await services.fileSystem.syncFolder(segment.folder)
+  await services.fileSystem.syncDirectory(segment.folder)
 }
 
 async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {

@@ -52,14 +52,14 @@ export const nodeFileSystem: FileSystem = {
       await file.close()
     }
     await fsPromises.rename(temporary, path)
-    await syncFolder(dirname(path))
+    await syncDirectory(dirname(path))
   },
 
   rename: (from, to) => fsPromises.rename(from, to),
 
   remove: (path) => fsPromises.rm(path, { force: true }),
 
-  async removeFolder(path) {
+  async removeDirectory(path) {
     try {
       // `rm` takes four times as many calls to look into an empty folder.
       await settled((done) => fs.rmdir(path, done))
@@ -68,10 +68,10 @@ export const nodeFileSystem: FileSystem = {
     }
   },
 
-  async makeFolder(path) {
+  async makeDirectory(path) {
     const first = await fsPromises.mkdir(path, { recursive: true })
     if (first === undefined) return
-    for (let made = path; made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made))
+    for (let made = path; made.length >= first.length; made = dirname(made)) await syncDirectory(dirname(made))
   },
 
   freeBytes: async (path) => (await diskSpace(path)).freeBytes,
@@ -92,14 +92,14 @@ export const nodeFileSystem: FileSystem = {
     }
   },
 
-  syncFolder
+  syncDirectory
 }
 
 /** Syncs of folders that are running or wait. */
 const folderSyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
 /** Syncs a folder. Callers share syncs, so that thousands of new logs need only a few. */
-async function syncFolder(path: string): Promise<void> {
+async function syncDirectory(path: string): Promise<void> {
   const shared = folderSyncs.get(path) ?? { sync: new Coalesced(() => syncFolderNow(path)), users: 0 }
   folderSyncs.set(path, shared)
   shared.users++

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { asError, type FileHandle, type FileSystem, type Logger, passingCode } from '@gregor/base'
+import { asError, type FileHandle, type FileSystem, type Logger, transientErrorCode } from '@gregor/base'
 import { forEachBounded } from '../concurrency.ts'
 import { JOURNAL_SPARE_FILE, JOURNAL_SUFFIX, offsetFileName } from '../layout.ts'
 import { encodeBlock, type JournalEntry } from './journal-block.ts'
@@ -136,7 +136,7 @@ export class Journal {
         for (const { done } of group) done()
       } catch (error) {
         this.#hasFailedBlock = true
-        if (passingCode(error) !== undefined) for (const { failed } of group) failed(asError(error))
+        if (transientErrorCode(error) !== undefined) for (const { failed } of group) failed(asError(error))
         else this.#fail(asError(error), group)
       }
       this.#beginPurge()
@@ -177,7 +177,7 @@ export class Journal {
     if (growth > 0) chunks.push(Buffer.alloc(growth))
     await file.handle.write(chunks, file.sizeBytes)
     const isNew = file.sizeBytes === 0
-    if (isNew) await this.#options.fileSystem.syncFolder(this.#options.folder)
+    if (isNew) await this.#options.fileSystem.syncDirectory(this.#options.folder)
     const prepared = Math.max(file.preparedBytes, end + growth)
     this.#options.onCommit(bytes, prepared - file.preparedBytes)
     file.preparedBytes = prepared
@@ -221,7 +221,7 @@ export class Journal {
       await repeat(() => fileSystem.rename(file.path, join(folder, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(folder, JOURNAL_SPARE_FILE))
       // Only now: until the file is durably gone, the logs in it must still be voided.
-      await fileSystem.syncFolder(folder)
+      await fileSystem.syncDirectory(folder)
       this.#hasSpare = keepsSpare
       this.#full = undefined
       if (this.#isPurgeDue) this.purge()

@@ -45,7 +45,7 @@ const CONCURRENT_LOGS = 4
 export async function removeJournal(fileSystem: FileSystem, folder: string): Promise<void> {
   const names = (await fileSystem.list(folder)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
   for (const name of names) await fileSystem.remove(join(folder, name))
-  if (names.length > 0) await fileSystem.syncFolder(folder)
+  if (names.length > 0) await fileSystem.syncDirectory(folder)
 }
 
 /**

@@ -95,7 +95,7 @@ export class LogCopy {
       await files.forget(join(this.folder, name))
       await fileSystem.remove(join(this.folder, name))
     }
-    await fileSystem.syncFolder(this.folder)
+    await fileSystem.syncDirectory(this.folder)
   }
 
   /** Returns whether the file of a segment has kept its content since. */

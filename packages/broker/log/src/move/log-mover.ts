@@ -1,5 +1,13 @@
 import { basename } from 'node:path'
-import { asError, type Clock, type Logger, NO_LIMIT, passingCode, type Scheduler, type Timer } from '@gregor/base'
+import {
+  asError,
+  type Clock,
+  type Logger,
+  NO_LIMIT,
+  transientErrorCode,
+  type Scheduler,
+  type Timer
+} from '@gregor/base'
 import { StoppedError, Throttler } from '../compact/throttler.ts'
 import type { LogDir } from '../dirs/log-dir.ts'
 import { CorruptLogError } from '../errors.ts'
@@ -178,7 +186,7 @@ export class LogMover {
 
   async #failed(name: string, move: Move, error: Error): Promise<boolean> {
     const { log, from, to, copy } = move
-    if (error instanceof StoppedError || move.cancelled || passingCode(error) !== undefined) return false
+    if (error instanceof StoppedError || move.cancelled || transientErrorCode(error) !== undefined) return false
     if (error instanceof CorruptLogError) {
       if (copy.isDoubtful) return false
       await log.reportDamage(error)

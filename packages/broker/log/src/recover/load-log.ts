@@ -96,7 +96,7 @@ async function dropUntrueSnapshots(
   const untrue = snapshots.filter((offset) => !isTrue(offset))
   for (const offset of untrue)
     await services.fileSystem.remove(join(state.folder, offsetFileName(offset, SNAPSHOT_SUFFIX)))
-  if (untrue.length > 0) await services.fileSystem.syncFolder(state.folder)
+  if (untrue.length > 0) await services.fileSystem.syncDirectory(state.folder)
   return snapshots.filter(isTrue)
 }
 

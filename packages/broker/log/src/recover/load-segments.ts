@@ -86,9 +86,9 @@ async function finishSwaps(services: LogServices, folder: string, names: readonl
       if (offset === undefined || offset < base || offset >= end || other === name) continue
       await fileSystem.remove(join(folder, other))
     }
-    await fileSystem.syncFolder(folder)
+    await fileSystem.syncDirectory(folder)
     await fileSystem.rename(join(folder, swap), join(folder, name))
-    await fileSystem.syncFolder(folder)
+    await fileSystem.syncDirectory(folder)
     services.logger.info({ segment: join(folder, name) }, 'finished a compaction that was interrupted')
   }
   return swaps.length > 0
@@ -125,7 +125,7 @@ async function removeStrays(services: LogServices, folder: string, names: readon
   if (names.length === 0) return
   services.logger.info({ folder, files: names.length }, 'removing files that are no longer part of the log')
   for (const name of names) await services.fileSystem.remove(join(folder, name))
-  await services.fileSystem.syncFolder(folder)
+  await services.fileSystem.syncDirectory(folder)
 }
 
 async function statSegment(

@@ -166,7 +166,7 @@ async function makeDurable(
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue
     await replaceIndexes(segment, services)
   }
-  if (!isDurable) await services.fileSystem.syncFolder(folder)
+  if (!isDurable) await services.fileSystem.syncDirectory(folder)
 }
 
 async function syncFound(services: LogServices, segment: Segment): Promise<void> {

@@ -136,7 +136,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())
-  await services.fileSystem.syncFolder(segment.folder)
+  await services.fileSystem.syncDirectory(segment.folder)
   segment.nameDurable = true
 }
 
@@ -208,6 +208,6 @@ async function setAside(state: LogState, services: LogServices, segments: readon
       renamed.push(path + DELETED_SUFFIX)
     }
   }
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   return renamed
 }

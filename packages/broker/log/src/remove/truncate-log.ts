@@ -176,7 +176,7 @@ async function removeSnapshotsBeyond(state: LogState, services: LogServices): Pr
     if (offset <= state.logEndOffset) continue
     await services.fileSystem.remove(join(state.folder, offsetFileName(offset, SNAPSHOT_SUFFIX)))
   }
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   state.snapshotOffset = -1
   if (state.markOffset > state.logEndOffset) state.markOffset = -1
   return offsets.filter((offset) => offset <= state.logEndOffset)
@@ -216,7 +216,7 @@ export async function resetLog(
     if (parseOffsetFileName(name, SNAPSHOT_SUFFIX) === undefined) continue
     await services.fileSystem.remove(join(state.folder, name))
   }
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   activeSegment(state).nameDurable = true
   await saveEpochs(state, services)
 }

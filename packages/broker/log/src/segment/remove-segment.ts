@@ -10,7 +10,7 @@ export async function removeSegment(services: LogServices, segment: Segment): Pr
     await services.files.forget(path)
     await services.fileSystem.remove(path)
   }
-  await services.fileSystem.syncFolder(dirname(segment.path))
+  await services.fileSystem.syncDirectory(dirname(segment.path))
 }
 
 /** Frees the memory of a segment's indexes. */
@@ -28,6 +28,6 @@ export async function removeIndexFiles(services: LogServices, segment: Segment):
   for (const index of [segment.offsetIndex, segment.timeIndex]) await remove(index)
   if (segment.transactionIndex.count === 0 && !segment.transactionsLost) return
   // As long as the other two are missing, a start rebuilds all three.
-  await services.fileSystem.syncFolder(segment.folder)
+  await services.fileSystem.syncDirectory(segment.folder)
   await remove(segment.transactionIndex)
 }

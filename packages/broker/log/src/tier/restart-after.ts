@@ -33,7 +33,7 @@ export async function restartAfter(
   })
   await services.files.forget(activeSegment(state).path)
   await services.fileSystem.rename(activeSegment(state).path, first.path)
-  await services.fileSystem.syncFolder(state.folder)
+  await services.fileSystem.syncDirectory(state.folder)
   first.nameDurable = true
   state.segments[0] = first
   state.generation++

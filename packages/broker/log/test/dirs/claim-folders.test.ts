@@ -54,7 +54,7 @@ test('an earlier version in another container is known by the lock of its metada
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()
-  await fileSystem.makeFolder('/a/metadata')
+  await fileSystem.makeDirectory('/a/metadata')
   await fileSystem.replaceFile('/a/metadata/LOCK', '')
   await expect(claim(locks, fileSystem)).rejects.toThrow(/in use by another process, perhaps in another container/)
   expect([...taken]).toEqual([])

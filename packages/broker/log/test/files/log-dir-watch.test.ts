@@ -10,9 +10,9 @@ test.each([
 ])('an operator hears what %s means', async (code, message) => {
   const broken = {
     ...memoryFileSystem(),
-    makeFolder: () => Promise.reject(Object.assign(new Error(`${code}: no`), { code }))
+    makeDirectory: () => Promise.reject(Object.assign(new Error(`${code}: no`), { code }))
   }
   const watch = new LogDirWatch(broken, logDirFinder(['/data']))
-  await expect(watch.fileSystem.makeFolder('/data/t-0')).rejects.toThrow(message)
+  await expect(watch.fileSystem.makeDirectory('/data/t-0')).rejects.toThrow(message)
   expect(watch.failures.map(({ dir }) => dir)).toEqual(['/data'])
 })

@@ -21,11 +21,11 @@ describe('a power cut', () => {
 
   test('loses bytes that were not synced', async () => {
     const { disk, file } = await diskWith('abc')
-    await disk.syncFolder('/')
+    await disk.syncDirectory('/')
     expect(await contentOf(disk.crash())).toBe('')
     const again = await diskWith('abc')
     await again.file.sync()
-    await again.disk.syncFolder('/')
+    await again.disk.syncDirectory('/')
     await again.file.write([Buffer.from('XYZ!')], 0)
     expect(await contentOf(again.disk.crash())).toBe('abc')
     expect(file).toBeDefined()
@@ -34,7 +34,7 @@ describe('a power cut', () => {
   test('leaves zeros where a file was cut off and grew again', async () => {
     const { disk, file } = await diskWith('abcdef')
     await file.sync()
-    await disk.syncFolder('/')
+    await disk.syncDirectory('/')
     await file.truncate(2)
     await file.write([Buffer.from('Z')], 5)
     await file.sync()
@@ -44,7 +44,7 @@ describe('a power cut', () => {
   test('loses what a failed sync left behind, whatever syncs succeed afterwards', async () => {
     const { disk, file } = await diskWith('abc')
     await file.sync()
-    await disk.syncFolder('/')
+    await disk.syncDirectory('/')
     await file.write([Buffer.from('def')], 3)
     disk.intercept(({ kind }) => {
       if (kind === 'sync') throw Object.assign(new Error('EIO'), { code: 'EIO' })
@@ -59,7 +59,7 @@ describe('a power cut', () => {
   test('undoes a rename, a removal and a truncation that were not synced', async () => {
     const { disk, file } = await diskWith('abc')
     await file.sync()
-    await disk.syncFolder('/')
+    await disk.syncDirectory('/')
     await file.truncate(1)
     await disk.rename('/file', '/other')
     expect(await contentOf(disk.crash())).toBe('abc')
@@ -83,7 +83,7 @@ describe('a power cut', () => {
     for (let seed = 0; seed < 200; seed++) {
       const { disk, file } = await diskWith('abc')
       await file.sync()
-      await disk.syncFolder('/')
+      await disk.syncDirectory('/')
       await file.write([Buffer.from('def')], 3)
       seen.add(await contentOf(disk.crash({ random: seededRandom(seed) })))
     }
@@ -97,7 +97,7 @@ describe('a power cut', () => {
       const file = await disk.open('/file', 'create')
       await file.write([Buffer.alloc(700, 1)], 0)
       await file.sync()
-      await disk.syncFolder('/')
+      await disk.syncDirectory('/')
       await file.write([Buffer.alloc(3000, 2)], 700)
       const survivor = disk.crash({ random: seededRandom(seed), tear: 'sectors' })
       const content = await survivor.readFile('/file')
@@ -151,11 +151,11 @@ test('a sync takes no longer when the file has grown', async () => {
 
 test('a new folder never has the files of an earlier one of its name', async () => {
   const disk = memoryFileSystem()
-  await disk.makeFolder('/log')
+  await disk.makeDirectory('/log')
   await disk.replaceFile('/log/file', 'abc')
   await disk.rename('/log', '/aside')
-  await disk.syncFolder('/')
-  await disk.makeFolder('/log')
+  await disk.syncDirectory('/')
+  await disk.makeDirectory('/log')
   const after = disk.crash()
   expect([await after.list('/log'), await after.list('/aside')]).toEqual([[], ['file']])
 })

@@ -10,7 +10,7 @@ async function during(
   work: (files: FileSystem, disk: FileSystem, asked: readonly string[]) => Promise<void>
 ): Promise<void> {
   const disk = memoryFileSystem()
-  await disk.makeFolder('/data/t-0')
+  await disk.makeDirectory('/data/t-0')
   await disk.replaceFile('/data/t-0/large', 'x'.repeat(5000))
   await disk.replaceFile('/data/t-0/small', 'content')
   const { fileSystem, during: surveyed } = surveyedBy(disk, surveyBy(disk))
@@ -76,7 +76,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   ['a removed file', (files) => files.remove('/data/t-0/small')],
   ['a renamed file', (files) => files.rename('/data/t-0/small', '/data/t-0/other')],
   ['a renamed folder', (files) => files.rename('/data/t-0', '/data/u-0')],
-  ['a removed folder', (files) => files.removeFolder('/data/t-0')]
+  ['a removed folder', (files) => files.removeDirectory('/data/t-0')]
 ])('after %s everything is as on the disk, for files that are open too', (_, change) =>
   during(async (files, disk) => {
     const before = await files.open('/data/t-0/small', 'read')
@@ -95,7 +95,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
 test('folders that are wanted at the same time are surveyed together, and each is forgotten after its work', async () => {
   const disk = memoryFileSystem()
   const names = Array.from({ length: 20 }, (_, index) => `/data/t-${index}`)
-  for (const name of names) await disk.makeFolder(name)
+  for (const name of names) await disk.makeDirectory(name)
   const batches: number[] = []
   const survey = surveyBy(disk)
   const { fileSystem, during: surveyed } = surveyedBy(disk, {
@@ -113,7 +113,7 @@ test('folders that are wanted at the same time are surveyed together, and each i
 
 test('a folder is read as ever when its survey fails, or when there are few logs', async () => {
   const disk = memoryFileSystem()
-  await disk.makeFolder('/data/t-0')
+  await disk.makeDirectory('/data/t-0')
   await disk.replaceFile('/data/t-0/small', 'content')
   for (const survey of [
     { read: () => Promise.reject(new Error('the thread ended')), logsMin: 0 },

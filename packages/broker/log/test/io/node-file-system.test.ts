@@ -45,7 +45,7 @@ describe('files', () => {
 
   test('are replaced whole, renamed, listed and removed', async () => {
     const path = join(folder, 'sub', 'file')
-    await nodeFileSystem.makeFolder(join(folder, 'sub'))
+    await nodeFileSystem.makeDirectory(join(folder, 'sub'))
     await nodeFileSystem.replaceFile(path, 'one')
     await nodeFileSystem.replaceFile(path, Buffer.from('two'))
     expect((await nodeFileSystem.readFile(path)).toString()).toBe('two')
@@ -54,10 +54,10 @@ describe('files', () => {
     expect(await nodeFileSystem.stat(join(folder, 'none'))).toBeUndefined()
     await nodeFileSystem.rename(path, `${path}2`)
     expect(await nodeFileSystem.list(join(folder, 'sub'))).toEqual(['file2'])
-    await nodeFileSystem.syncFolder(folder)
+    await nodeFileSystem.syncDirectory(folder)
     await nodeFileSystem.remove(`${path}2`)
     await nodeFileSystem.remove(`${path}2`)
-    await nodeFileSystem.removeFolder(join(folder, 'sub'))
+    await nodeFileSystem.removeDirectory(join(folder, 'sub'))
     expect(await nodeFileSystem.list(folder)).toEqual([])
   })
 })

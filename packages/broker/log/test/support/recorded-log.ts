@@ -70,7 +70,7 @@ export class RecordedLog {
     const recorded = new RecordedLog(config, others, interleave)
     // A log dir that is found empty counts as lost.
     for (const dir of options.folders ?? []) {
-      await recorded.#disk.makeFolder(dir)
+      await recorded.#disk.makeDirectory(dir)
       await recorded.#disk.replaceFile(`${dir}/meta.properties`, 'version=1')
     }
     await recorded.#open()

@@ -154,7 +154,7 @@ class Recorder implements RecordingDisk {
     await temporary.write([typeof content === 'string' ? Buffer.from(content) : content], 0)
     await temporary.sync()
     await this.rename(`${path}.tmp`, path)
-    await this.syncFolder(dirname(path))
+    await this.syncDirectory(dirname(path))
   }
 
   async rename(from: string, to: string): Promise<void> {
@@ -170,18 +170,18 @@ class Recorder implements RecordingDisk {
     this.#note({ kind: 'remove', folder: this.#nodeOf(dirname(path)), name: basename(path) })
   }
 
-  async removeFolder(path: string): Promise<void> {
+  async removeDirectory(path: string): Promise<void> {
     if (this.#find(path) === undefined) return
     for (const name of await this.list(path)) await this.remove(`${path}/${name}`)
     await this.remove(path)
   }
 
-  async makeFolder(path: string): Promise<void> {
+  async makeDirectory(path: string): Promise<void> {
     await this.#turn()
     const missing: string[] = []
     for (let folder = path; this.#find(folder) === undefined; folder = dirname(folder)) missing.unshift(folder)
     for (const folder of missing) this.#create(folder, 'folder')
-    for (const folder of missing.toReversed()) await this.syncFolder(dirname(folder))
+    for (const folder of missing.toReversed()) await this.syncDirectory(dirname(folder))
   }
 
   async list(path: string): Promise<string[]> {
@@ -197,7 +197,7 @@ class Recorder implements RecordingDisk {
     return { size: node.kind === 'file' ? node.current.length : 0, folder: node.kind === 'folder', modifiedMs: 0 }
   }
 
-  async syncFolder(path: string): Promise<void> {
+  async syncDirectory(path: string): Promise<void> {
     await this.#turn()
     this.#note({ kind: 'sync', node: this.#nodeOf(path) })
   }

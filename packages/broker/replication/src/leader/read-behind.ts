@@ -1,4 +1,4 @@
-import type { Gates, Offset } from '@gregor/base'
+import type { KeyedSemaphore, Offset } from '@gregor/base'
 import type { LogRead, PartitionLog } from '@gregor/log'
 import { LARGE_BATCH_BYTES } from '../context.ts'
 
@@ -11,14 +11,14 @@ export interface HeldRead extends LogRead {
 export async function readBehind(
   log: PartitionLog,
   from: Offset,
-  options: { readonly maxBytes: number; readonly largeReads: Gates<string> }
+  options: { readonly maxBytes: number; readonly largeReads: KeyedSemaphore<string> }
 ): Promise<HeldRead> {
   const upTo = log.logEndOffset
   // Without this check the follower would refuse damaged records and ask for them again for ever.
   const wanted = { maxBytes: options.maxBytes, upTo, minOneBatch: true, checkCrc: true }
   const read = await log.read(from, { ...wanted, batchBytesMax: LARGE_BATCH_BYTES })
   if (read.neededBytes === undefined) return read
-  const release = await options.largeReads.of(log.dir).enter()
+  const release = await options.largeReads.of(log.dir).acquire()
   try {
     return { ...(await log.read(from, wanted)), release }
   } catch (error) {

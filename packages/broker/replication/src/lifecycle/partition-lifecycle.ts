@@ -1,4 +1,4 @@
-import { asError, InTurns } from '@gregor/base'
+import { asError, TimeSlicedQueue } from '@gregor/base'
 import {
   CorruptLogError,
   LogDirOfflineError,
@@ -37,7 +37,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #damaged: DamagedReplicas
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have left their role and wait for the next one. */
-  readonly #next: InTurns<Partition>
+  readonly #next: TimeSlicedQueue<Partition>
   /** Deletions under way, by partition name. A new partition of the same name waits for them, since it uses the same folder. */
   readonly #deleting = new Map<string, Promise<void>>()
   /** Partitions whose logs are being opened. */
@@ -49,7 +49,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports = ports
     this.#context = context
     this.#partitionPorts = { ...ports, host: this }
-    this.#next = new InTurns(
+    this.#next = new TimeSlicedQueue(
       context,
       (partition) => this.#takeRole(partition),
       () => this.#maybeSettled()
@@ -154,7 +154,7 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   takeRoleNow(partition: Partition): void {
-    this.#next.hurry(partition)
+    this.#next.runNow(partition)
   }
 
   /** Leaves every role. Resolves when no operation on a log is under way. */

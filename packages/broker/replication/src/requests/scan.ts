@@ -1,6 +1,6 @@
 import {
-  type Gate,
-  nextTurn,
+  type Semaphore,
+  yieldToEventLoop,
   NO_EPOCH,
   type Offset,
   type PartitionIndex,
@@ -20,7 +20,7 @@ const CHUNK_BYTES = 131_072
 
 /** Limits loading to one chunk in each turn of the event loop, however many partitions are read at the same time. */
 export interface ScanTurns {
-  readonly scans: Gate
+  readonly scans: Semaphore
   readonly scheduler: Scheduler
 }
 
@@ -46,7 +46,7 @@ export async function scan(
     await scans.run(async () => {
       ledBy(partitions, where, led.leader)
       onRecords(read.records)
-      await nextTurn({ scheduler })
+      await yieldToEventLoop({ scheduler })
     })
     next = read.nextOffset
   }

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import type { Scheduler } from '@gregor/base'
 import { DeferredTask } from '../../src/scheduling/deferred-task.ts'
@@ -24,7 +24,7 @@ describe('a deferred task', () => {
     await Promise.resolve()
     task.ask()
     expect(runs).toEqual([])
-    await nextTurn()
+    await yieldToEventLoop()
     expect(runs).toEqual(['run'])
   })
 
@@ -34,7 +34,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual([])
     await Promise.resolve()
     expect(runs).toEqual(['run'])
-    await nextTurn()
+    await yieldToEventLoop()
     expect(runs).toEqual(['run'])
   })
 
@@ -43,7 +43,7 @@ describe('a deferred task', () => {
     task.askNow()
     await Promise.resolve()
     expect(runs).toEqual(['run'])
-    await nextTurn()
+    await yieldToEventLoop()
     expect(runs).toEqual(['run'])
   })
 
@@ -55,8 +55,8 @@ describe('a deferred task', () => {
       again = false
     })
     repeated.askNow()
-    await nextTurn()
-    await nextTurn()
+    await yieldToEventLoop()
+    await yieldToEventLoop()
     expect(runs).toEqual(['run', 'run'])
   })
 })

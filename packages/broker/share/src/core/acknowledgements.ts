@@ -33,7 +33,8 @@ export function readAcknowledgements(
       if (type < AcknowledgeType.gap || type > AcknowledgeType.renew) {
         return err(invalid(`Unknown acknowledge type ${type}`))
       }
-      if (type === AcknowledgeType.renew && !mayRenew) return err(invalid('A request that renews locks must set IsRenewAck'))
+      if (type === AcknowledgeType.renew && !mayRenew)
+        return err(invalid('A request that renews locks must set IsRenewAck'))
       read.push(acknowledgement)
     }
   }
@@ -46,8 +47,7 @@ function checkBatch(batch: AcknowledgementBatch, lastBefore: number): Refusal | 
   if (firstOffset < 0 || lastOffset < firstOffset || !Number.isSafeInteger(lastOffset)) {
     return invalid(`Invalid offset range ${offsets}`)
   }
-  if (firstOffset < lastBefore)
-    return invalid('Acknowledgements must be in offset order and must not overlap')
+  if (firstOffset < lastBefore) return invalid('Acknowledgements must be in offset order and must not overlap')
   if (firstOffset === lastBefore) {
     return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage: `Offset ${firstOffset} is acknowledged twice` }
   }

@@ -26,19 +26,19 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 /** Uncompressed bytes that one step looks at, unless a single batch has more. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/** Why the leader reads no new records. `lacksMemory`: the windows of this broker have used their share. */
-export function stallOf(state: ShareState, lacksMemory: boolean): SharePartitionReport['stall'] {
+/** Why the leader reads no new records. `isLowOnMemory`: the windows of this broker have used their share. */
+export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
   const { window, rules } = state
   if (state.locksLeft <= 0) return 'locks'
   if (window.waitingRecords > rules.waitingRecordsMax || waitsForUnknownKeys(state)) return 'waiting-records'
-  return lacksMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
+  return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
 
 /** Where a fetch reads; undefined = it would get nothing. */
-export function fetchOffsetOf(state: ShareState, endOffset: number, lacksMemory: boolean): number | undefined {
+export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemory: boolean): number | undefined {
   if (state.locksLeft <= 0) return undefined
   const offset = state.window.available.first?.firstOffset
-  if (offset === undefined && stallOf(state, lacksMemory) !== undefined) return undefined
+  if (offset === undefined && stallOf(state, isLowOnMemory) !== undefined) return undefined
   const fetchOffset = offset ?? state.position.offset
   return fetchOffset < endOffset ? fetchOffset : undefined
 }
@@ -47,7 +47,7 @@ export function fetchOffsetOf(state: ShareState, endOffset: number, lacksMemory:
 export function deliver(
   state: ShareState,
   read: Read,
-  to: { readonly delivery: Delivery; readonly delivered: Delivered; readonly now: Now; readonly lacksMemory: boolean }
+  to: { readonly delivery: Delivery; readonly delivered: Delivered; readonly now: Now; readonly isLowOnMemory: boolean }
 ): void {
   const { delivery, delivered, now } = to
   const take = { delivery, lock: state.newLock(delivery, now), acquired: delivered.acquired }
@@ -57,12 +57,12 @@ export function deliver(
   let inspectedBytes = 0
   for (const batch of batchesForMembers(state, read)) {
     const isUnread = batch.lastOffset >= state.position.offset
-    if (isUnread && stallOf(state, to.lacksMemory) === undefined)
+    if (isUnread && stallOf(state, to.isLowOnMemory) === undefined)
       inspectedBytes += admitBatch(state, read.records, batch, now)
     const before = take.lock.records
-    const goesOn = state.acquire(batch.lastOffset, take)
+    const continues = state.acquire(batch.lastOffset, take)
     if (take.lock.records > before) runs.add(batch)
-    if (!goesOn || state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) break
+    if (!continues || state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) break
   }
   runs.end()
 }
@@ -71,11 +71,11 @@ export function deliver(
 export function admitRead(
   state: ShareState,
   read: Read,
-  at: { readonly now: Now; readonly lacksMemory: boolean }
+  at: { readonly now: Now; readonly isLowOnMemory: boolean }
 ): void {
   let inspectedBytes = 0
   for (const batch of batchesForMembers(state, read)) {
-    if (batch.lastOffset >= state.position.offset && stallOf(state, at.lacksMemory) === undefined)
+    if (batch.lastOffset >= state.position.offset && stallOf(state, at.isLowOnMemory) === undefined)
       inspectedBytes += admitBatch(state, read.records, batch, at.now)
     if (state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) return
   }

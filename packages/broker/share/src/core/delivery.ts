@@ -43,7 +43,7 @@ export class Delivery {
    * How many records of a range it takes, within a batch that it has begun to take or not. Records that may come only `perTry` at a
    * time do not mix with others.
    */
-  roomFor({ deliveryCount }: AcquiredRange, perTry: number): number {
+  capacityFor({ deliveryCount }: AcquiredRange, perTry: number): number {
     if (perTry < Infinity && this.#records === 0) {
       this.#suspectCount = deliveryCount
       this.#limits = { ...this.#limits, isExact: true, maxRecords: Math.min(perTry, this.#limits.maxRecords) }

@@ -3,7 +3,7 @@ import type { Now } from './now.ts'
 import type { RecordRange } from './record-range.ts'
 import type { ShareState } from './share-state.ts'
 
-interface Circumstances {
+interface StatusContext {
   readonly now: Now
   readonly logEndOffset: number
   /** Why dead letters are not written. */
@@ -11,7 +11,7 @@ interface Circumstances {
 }
 
 /** What is the case with one record. */
-export function reportRecord(state: ShareState, offset: number, circumstances: Circumstances): RecordReport {
+export function reportRecord(state: ShareState, offset: number, circumstances: StatusContext): RecordReport {
   const range = state.window.open.from(offset)
   if (range !== undefined && range.firstOffset <= offset) {
     return { offset, deliveryCount: range.deliveryCount, ...statusOf(state, range, circumstances) }
@@ -21,7 +21,7 @@ export function reportRecord(state: ShareState, offset: number, circumstances: C
   return { offset, deliveryCount, state: offset < circumstances.logEndOffset ? 'unread' : 'not-written' }
 }
 
-function statusOf({ window }: ShareState, range: RecordRange, { now, problem }: Circumstances): RecordStatus {
+function statusOf({ window }: ShareState, range: RecordRange, { now, problem }: StatusContext): RecordStatus {
   const byWallClock = (monotonicMs: number): number => Math.round(now.wallMs + monotonicMs - now.monotonicMs)
   const { state } = range
   switch (state) {

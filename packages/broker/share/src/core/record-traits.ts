@@ -38,7 +38,7 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
 /** Marks a dead letter. The times that it has copied are those of its job, and may be why that was given up. */
-const LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
+const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**
  * The traits of up to `recordsMax` records of a batch, from `fromOffset` on. Unless keys are wanted, records are decoded only where
@@ -70,7 +70,7 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
     const offset = batch.baseOffset + record.offsetDelta
     // The producer chose the difference, and nobody may have checked it.
     if (offset < wanted.fromOffset || offset > batch.lastOffset) continue
-    const hasTimes = wanted.times && headerOf(buffer, record, LETTER_OFFSET) === undefined
+    const hasTimes = wanted.times && headerOf(buffer, record, DEAD_LETTER_OFFSET) === undefined
     traits.push({
       offset,
       key: wanted.keys && record.keyBytes >= 0 ? hashOf(buffer, record.keyStart, record.keyBytes) : undefined,

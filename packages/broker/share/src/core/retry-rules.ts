@@ -20,7 +20,7 @@ export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: S
  * With how many records a range may be delivered. One record that makes its worker crash must not use up the deliveries of all
  * that came with it: from half of the limit on, each try has half as many records, and the last one is alone.
  */
-export function recordsPerTry(range: RecordRange, deliveryLimit: number): number {
+export function recordsPerAttempt(range: RecordRange, deliveryLimit: number): number {
   if (range.deliveryCount < Math.max(2, Math.ceil(deliveryLimit / 2))) return Infinity
   if (range.deliveryCount >= deliveryLimit - 1) return 1
   return Math.max(1, Math.floor((range.lock?.records ?? sizeOf(range)) / 2))

@@ -8,7 +8,7 @@ import { ReadPosition } from './read-position.ts'
 import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range.ts'
 import { RecordWindow } from './record-window.ts'
 import { RetentionWatch } from './retention-watch.ts'
-import { backoffMs, recordsPerTry } from './retry-rules.ts'
+import { backoffMs, recordsPerAttempt } from './retry-rules.ts'
 import { type GroupRules, ordersByKey } from './rules.ts'
 import { UnsavedChanges } from './unsaved-changes.ts'
 
@@ -22,7 +22,7 @@ export interface DeadRange extends AcquiredRange {
 /** Counts what happens to records, for metrics. */
 export interface ShareObserver {
   timedOut(records: number): void
-  lastTry(records: number): void
+  lastAttempt(records: number): void
   givenUp(cause: Cause, records: number): void
 }
 
@@ -197,18 +197,18 @@ export class ShareState {
         this.giveUp(candidate, isExpired ? 'expired' : 'delivery-limit')
         continue
       }
-      const room = Math.min(this.locksLeft, delivery.roomFor(candidate, recordsPerTry(candidate, limit)))
-      if (room <= 0) return false
+      const space = Math.min(this.locksLeft, delivery.capacityFor(candidate, recordsPerAttempt(candidate, limit)))
+      if (space <= 0) return false
       const { firstOffset } = candidate
       const range = this.window.carve(candidate, {
         firstOffset,
-        lastOffset: Math.min(lastOffset, firstOffset + room - 1)
+        lastOffset: Math.min(lastOffset, firstOffset + space - 1)
       })
       this.window.move(range, 'acquired')
       range.lock = lock
       lock.records += sizeOf(range)
       this.#lockEndMs = Math.min(this.#lockEndMs, lock.endMs)
-      if (++range.deliveryCount === limit) this.#observer.lastTry(sizeOf(range))
+      if (++range.deliveryCount === limit) this.#observer.lastAttempt(sizeOf(range))
       if (range.key !== undefined) this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
       delivery.take(range, acquired)
     }
@@ -250,8 +250,8 @@ export class ShareState {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
       // The broker that serves an HTTP worker may have stopped while the worker still runs the job.
-      const mayStillRun = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
-      if (holder.memberId === memberId && !mayStillRun) this.#release(range, 'offer')
+      const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
+      if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }
   }
 

@@ -5,7 +5,7 @@ import { BATCH_HEADER_BYTES, BatchBuilder } from '@gregor/protocol'
 import { type OffsetRange, sizeOf } from '../core/record-range.ts'
 import type { DeadRange, ShareState } from '../core/share-state.ts'
 import type { QueueMeters } from '../metrics/queue-meters.ts'
-import type { Pauses } from '../pauses.ts'
+import type { Backoff } from '../backoff.ts'
 import type { SharePorts } from '../ports.ts'
 import { deadLetter, letterBytes } from './dead-letter.ts'
 import { findTarget, type Obstacle, obstacleOf } from './find-target.ts'
@@ -16,7 +16,7 @@ export interface DeadLetterWriterOptions {
   readonly key: SharePartitionKey
   readonly topic: string
   readonly meters: QueueMeters
-  readonly pauses: Pauses
+  readonly backoffs: Backoff
   readonly onArchived: () => void
 }
 
@@ -54,7 +54,7 @@ export class DeadLetterWriter {
   }
 
   async #writeAll(state: ShareState): Promise<void> {
-    const { meters, pauses, onArchived } = this.#options
+    const { meters, backoffs, onArchived } = this.#options
     this.#isWriting = true
     let failures = 0
     while (!this.#isClosed && state.window.archiving.size > 0) {
@@ -66,7 +66,7 @@ export class DeadLetterWriter {
       for (const range of settled) state.archive(range)
       onArchived()
       failures = records > 0 ? 0 : failures + 1
-      if (failures > 0) await pauses.after(failures)
+      if (failures > 0) await backoffs.after(failures)
     }
     this.#isWriting = false
   }

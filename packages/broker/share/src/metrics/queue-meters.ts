@@ -10,7 +10,7 @@ type Labels = Readonly<Record<string, string>>
 interface MeasuredPartition {
   readonly state: ShareState | undefined
   readonly persister: { readonly problem: string | undefined }
-  readonly lacksMemory: boolean
+  readonly isLowOnMemory: boolean
 }
 
 /** By their type; gaps are not counted. */
@@ -28,7 +28,7 @@ export class QueueMeters implements ShareObserver {
   readonly #series = new Map<string, readonly [MetricDefinition, Labels]>()
   readonly #acknowledgements: readonly (Counter | undefined)[]
   readonly #timeouts: Counter
-  readonly #lastTries: Counter
+  readonly #lastAttempts: Counter
   readonly #givenUp: Readonly<Record<Cause, Counter>>
   readonly #deadLetters: Readonly<Record<'written' | 'dropped', Counter>>
   /** The problem with dead letters that the log has. */
@@ -47,7 +47,7 @@ export class QueueMeters implements ShareObserver {
       acktype === undefined ? undefined : metrics.counter(shareMetrics.acknowledgements, { acktype })
     )
     this.#timeouts = counter(shareMetrics.lockTimeouts)
-    this.#lastTries = counter(shareMetrics.lastTries)
+    this.#lastAttempts = counter(shareMetrics.lastTries)
     this.#givenUp = {
       rejected: givenUp('rejected'),
       'delivery-limit': givenUp('delivery-limit'),
@@ -67,8 +67,8 @@ export class QueueMeters implements ShareObserver {
     this.#timeouts.inc(records)
   }
 
-  lastTry(records: number): void {
-    this.#lastTries.inc(records)
+  lastAttempt(records: number): void {
+    this.#lastAttempts.inc(records)
   }
 
   givenUp(cause: Cause, records: number): void {
@@ -108,8 +108,8 @@ export class QueueMeters implements ShareObserver {
         sum(({ counts }) => counts[state]),
         { state }
       )
-    const stalls = partitions.map(({ state, persister, lacksMemory }) =>
-      persister.problem === undefined ? state && stallOf(state, lacksMemory) : 'coordinator'
+    const stalls = partitions.map(({ state, persister, isLowOnMemory }) =>
+      persister.problem === undefined ? state && stallOf(state, isLowOnMemory) : 'coordinator'
     )
     for (const reason of STALLS)
       set(shareMetrics.stalled, stalls.filter((stall) => stall === reason).length, { reason })

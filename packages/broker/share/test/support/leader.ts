@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { err, PartitionIndex, type TopicId } from '@gregor/base'
 import { ConfigResourceType, defaultBrokerConfig, defaultTopicConfig, type ShareSettings } from '@gregor/config'
 import type { SharePartitionKey } from '@gregor/coordinator'
@@ -127,7 +127,7 @@ export class Leader {
   /** Lets time pass, and all happen that follows from it. */
   async pass(ms = 0): Promise<void> {
     this.time.advance(ms)
-    for (let turn = 0; turn < 4; turn++) await nextTurn()
+    for (let turn = 0; turn < 4; turn++) await yieldToEventLoop()
   }
 
   report(offset?: number): SharePartitionReport {

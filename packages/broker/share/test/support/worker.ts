@@ -2,9 +2,9 @@ import type { Clock } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { errorInfo } from '@gregor/protocol'
 import { AcknowledgeType } from '../../src/core/acknowledgements.ts'
-import { type PartitionAnswer, shareAcknowledge, shareFetch, type SharePartitionManager } from '../../src/index.ts'
+import { type PartitionResponse, shareAcknowledge, shareFetch, type SharePartitionManager } from '../../src/index.ts'
 import type { FetchLimits } from '../../src/share-fetch.ts'
-import type { FetchRequest, ShareAnswer } from '../../src/share-requests.ts'
+import type { FetchRequest, ShareResponse } from '../../src/share-requests.ts'
 
 interface Leader {
   readonly manager: SharePartitionManager
@@ -28,7 +28,7 @@ export class Worker {
     this.memberId = memberId
   }
 
-  fetch({ waitMs = 0, request, ...limits }: Fetch = {}): Promise<ShareAnswer> {
+  fetch({ waitMs = 0, request, ...limits }: Fetch = {}): Promise<ShareResponse> {
     const { manager, time, logs } = this.#leader
     const partitions = this.epoch === 0 ? [...logs.keys()].map((key) => ({ ...key, acknowledgementBatches: [] })) : []
     const usual = { minBytes: 1, maxBytes: 2 ** 26, maxRecords: 500, batchSize: 500, isExact: false, room: undefined }
@@ -36,10 +36,10 @@ export class Worker {
     return shareFetch(manager, { ...this.#next(), partitions, forgotten: [], limits: all, ...request })
   }
 
-  async answers(fetch?: Fetch): Promise<readonly PartitionAnswer[]> {
-    const answer = await this.fetch(fetch)
-    if (!answer.ok) throw new Error(answer.error.errorMessage)
-    return answer.value.partitions
+  async answers(fetch?: Fetch): Promise<readonly PartitionResponse[]> {
+    const response = await this.fetch(fetch)
+    if (!response.ok) throw new Error(response.error.errorMessage)
+    return response.value.partitions
   }
 
   /** What it acquires, as `0-4` or `7`, with `#2` for a second delivery. */
@@ -67,12 +67,12 @@ export class Worker {
     request: Partial<FetchRequest> = {}
   ): Promise<string> {
     const { manager, key } = this.#leader
-    const answer = await shareAcknowledge(manager, {
+    const response = await shareAcknowledge(manager, {
       ...this.#next(),
       partitions: [{ ...key, acknowledgementBatches }],
       ...request
     })
-    const refusal = answer.ok ? answer.value.partitions[0]?.acknowledgeRefusal : answer.error
+    const refusal = response.ok ? response.value.partitions[0]?.acknowledgeRefusal : response.error
     return errorInfo(refusal?.errorCode ?? 0).name
   }
 

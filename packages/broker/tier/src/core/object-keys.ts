@@ -1,6 +1,6 @@
 import type { ListedObject } from '../bucket.ts'
 
-interface Place {
+interface PartitionLocation {
   readonly topicId: string
   readonly partition: number
 }
@@ -30,17 +30,19 @@ export type TierObject = SegmentFacts & ListedObject
 
 /** Keys are relative to the cluster's part of the bucket. */
 export const topicPrefix = (topicId: string): string => `${topicId}/`
-export const partitionPrefix = ({ topicId, partition }: Place): string => `${topicPrefix(topicId)}${partition}/`
+export const partitionPrefix = ({ topicId, partition }: PartitionLocation): string =>
+  `${topicPrefix(topicId)}${partition}/`
 /** Small objects about a topic. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
 /** Holds a log start in decimal digits. It is written before objects below that are deleted, unless the bucket is full. */
-export const startKey = ({ topicId, partition }: Place): string => `${topicNotesPrefix(topicId)}start-${partition}`
+export const startKey = ({ topicId, partition }: PartitionLocation): string =>
+  `${topicNotesPrefix(topicId)}start-${partition}`
 
 /**
  * Sorts by the last offset. `random` has 16 hex digits, and keeps two leaders from writing the same key. The stamp follows it without
  * a separator, so that earlier versions take it for a part of `random`.
  */
-export function objectKey(place: Place, facts: SegmentFacts, random: string): string {
+export function objectKey(place: PartitionLocation, facts: SegmentFacts, random: string): string {
   const { baseOffset, endOffset, lastEpoch, maxTimestampMs, recordBytes, stamp } = facts
   const lastOffset = String(endOffset - 1).padStart(20, '0')
   const whole = BigInt(Math.floor(maxTimestampMs))

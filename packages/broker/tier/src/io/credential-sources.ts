@@ -3,16 +3,16 @@ import { asError } from '@gregor/base'
 import { bodyOf, BucketError } from '../bucket.ts'
 import type { S3Settings } from '../s3/address.ts'
 import type { Credentials } from '../s3/credentials.ts'
-import { PassingError, saidIn } from '../s3/refusals.ts'
+import { TransientError, errorSummary } from '../s3/refusals.ts'
 import { textOf } from '../s3/xml.ts'
-import type { HttpAnswer, HttpRequest } from './http-client.ts'
+import type { HttpResponse, HttpRequest } from './http-client.ts'
 
 export interface CredentialSources {
   readonly settings: S3Settings
   readonly region: string
   /** The variables have the names that all tools of AWS use. */
   readonly environment: Readonly<Record<string, string | undefined>>
-  readonly send: (request: Omit<HttpRequest, 'signal'>) => Promise<HttpAnswer>
+  readonly send: (request: Omit<HttpRequest, 'signal'>) => Promise<HttpResponse>
 }
 
 /** What a source tells, by the names of AWS. */
@@ -32,7 +32,7 @@ export async function fetchCredentials(sources: CredentialSources): Promise<Cred
     return credentialsOf(await sourcesByName[name]!(sources))
   } catch (cause) {
     const message = `there are no credentials for the bucket (gregor.tier.credentials=${name}): ${asError(cause).message}`
-    throw cause instanceof PassingError ? new PassingError(message) : new BucketError('forbidden', message)
+    throw cause instanceof TransientError ? new TransientError(message) : new BucketError('forbidden', message)
   }
 }
 
@@ -120,8 +120,8 @@ async function ask({ send }: CredentialSources, request: Omit<HttpRequest, 'sign
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text
-  const message = `${request.url.origin} responded with ${saidIn(status, text)}. Check the role, and that this host is allowed to assume it`
-  throw status >= 500 || status === 429 ? new PassingError(message) : new Error(message)
+  const message = `${request.url.origin} responded with ${errorSummary(status, text)}. Check the role, and that this host is allowed to assume it`
+  throw status >= 500 || status === 429 ? new TransientError(message) : new Error(message)
 }
 
 function required({ environment }: CredentialSources, name: string): string {

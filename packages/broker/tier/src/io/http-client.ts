@@ -1,7 +1,7 @@
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import type { ObjectBody } from '../bucket.ts'
-import { connectionError, PassingError } from '../s3/refusals.ts'
+import { connectionError, TransientError } from '../s3/refusals.ts'
 
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
@@ -15,12 +15,12 @@ export interface HttpRequest {
   readonly signal: AbortSignal
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: Buffer
   /** The body was too long, and this is its beginning. */
-  readonly isCut: boolean
+  readonly isOverLimit: boolean
 }
 
 /** The most that is read of an error, the least that counts as progress, and the most that is sent without asking. */
@@ -43,7 +43,7 @@ export class HttpClient {
   }
 
   /** Rejects with a BucketError, the reason of the signal, or the error of the body. It has stopped reading the body by then. */
-  async send(request: HttpRequest): Promise<HttpAnswer> {
+  async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
@@ -69,8 +69,8 @@ class Exchange {
   readonly #outgoing: ClientRequest
   readonly #request: HttpRequest
   readonly #deadline: NodeJS.Timeout
-  readonly #answer: Promise<HttpAnswer>
-  #resolve!: (answer: HttpAnswer) => void
+  readonly #response: Promise<HttpResponse>
+  #resolve!: (response: HttpResponse) => void
   #reject!: (error: unknown) => void
   /** Ends the present wait of the body. */
   #wake = (): void => {}
@@ -81,28 +81,28 @@ class Exchange {
   constructor(outgoing: ClientRequest, request: HttpRequest, timeoutMs: number) {
     this.#outgoing = outgoing
     this.#request = request
-    this.#answer = new Promise((resolve, reject) => {
+    this.#response = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject
     })
     const late = `${request.url.origin} did not respond within ${timeoutMs} ms. Check its health and the network, or raise gregor.tier.timeout.ms`
     this.#deadline = setTimeout(() => {
       if (this.#waitsForChunk) this.#deadline.refresh()
-      else this.#reject(new PassingError(late))
+      else this.#reject(new TransientError(late))
     }, timeoutMs)
     outgoing.on('error', this.#broken).on('response', (incoming) => this.#receive(incoming))
   }
 
-  async run(asks: boolean): Promise<HttpAnswer> {
+  async run(asks: boolean): Promise<HttpResponse> {
     const { signal } = this.#request
     const abort = (): void => this.#reject(signal.reason)
     signal.addEventListener('abort', abort)
     const sent = this.#send(asks).catch(this.#reject)
     let isWhole = false
     try {
-      const answer = await this.#answer
-      isWhole = !answer.isCut && this.#outgoing.writableEnded
-      return answer
+      const response = await this.#response
+      isWhole = !response.isOverLimit && this.#outgoing.writableEnded
+      return response
     } finally {
       this.#isOver = true
       clearTimeout(this.#deadline)
@@ -134,7 +134,8 @@ class Exchange {
       this.#waitsForChunk = true
     }
     this.#waitsForChunk = false
-    if (sentBytes !== (body?.sizeBytes ?? 0)) throw new Error(`a request body does not have the declared ${body!.sizeBytes} bytes`)
+    if (sentBytes !== (body?.sizeBytes ?? 0))
+      throw new Error(`a request body does not have the declared ${body!.sizeBytes} bytes`)
     this.#deadline.refresh()
     this.#outgoing.end()
   }
@@ -168,7 +169,7 @@ class Exchange {
     const finish = (): void => {
       const length = Math.min(bytes, bytesMax)
       const body = into?.subarray(0, length) ?? Buffer.concat(parts, length)
-      this.#resolve({ status, headers, body, isCut: bytes > bytesMax })
+      this.#resolve({ status, headers, body, isOverLimit: bytes > bytesMax })
     }
     this.#deadline.refresh()
     incoming.on('error', this.#broken).on('end', finish)

@@ -4,10 +4,10 @@ import { AwsV4Signer } from 'aws4fetch'
 import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from '../bucket.ts'
 import { addressOf, type S3Address, type S3Settings, urlOf } from '../s3/address.ts'
 import { RenewedCredentials } from '../s3/credentials.ts'
-import { CredentialsError, PassingError, refusalError, type S3Action, strangeAnswer } from '../s3/refusals.ts'
+import { CredentialsError, TransientError, refusalError, type S3Action, unexpectedResponse } from '../s3/refusals.ts'
 import { parseList } from '../s3/xml.ts'
 import { type CredentialSources, fetchCredentials } from './credential-sources.ts'
-import { type HttpAnswer, HttpClient, type HttpRequest } from './http-client.ts'
+import { type HttpResponse, HttpClient, type HttpRequest } from './http-client.ts'
 
 export interface S3Options extends Pick<CredentialSources, 'environment'> {
   /** The longest pause before each further attempt. */
@@ -28,7 +28,7 @@ interface Call extends Omit<HttpRequest, 'signal' | 'url'> {
 
 const RETRY_PAUSES_MS = [100, 400, 1600]
 /** Of an object that is read whole, and of a page of a list. */
-const ANSWER_BYTES_MAX = 64 * 1024 * 1024
+const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 const EMPTY_PAGES_MAX = 1000
 
 /** A bucket of S3, or of a store that speaks its protocol. Nothing is sent before the first call. */
@@ -58,27 +58,28 @@ class S3Client implements S3Bucket {
     const checksum = Buffer.alloc(4)
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
-    const answer = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
+    const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
     // Local segments are deleted on this word, so a web server that says yes to everything must not pass.
-    if (answer.headers.etag === undefined) throw strangeAnswer(this.#address, 's3:PutObject', 'no ETag')
+    if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 
   async get(key: string, range?: ObjectRange): Promise<Buffer> {
     const span = range && `${range.position}-${range.position + range.length - 1}`
-    const { status, headers, body, isCut } = await this.#call({
+    const { status, headers, body, isOverLimit } = await this.#call({
       action: 's3:GetObject',
       method: 'GET',
       key,
       headers: span === undefined ? {} : { range: `bytes=${span}` },
-      bytesMax: range?.length ?? ANSWER_BYTES_MAX,
+      bytesMax: range?.length ?? RESPONSE_BYTES_MAX,
       into: range?.into
     })
     if (range === undefined) {
-      if (isCut) throw new BucketError('unavailable', `the object ${key} has more than ${ANSWER_BYTES_MAX} bytes`)
+      if (isOverLimit)
+        throw new BucketError('unavailable', `the object ${key} has more than ${RESPONSE_BYTES_MAX} bytes`)
       return body
     }
     const isInPlace = status === 206 ? headers['content-range']?.startsWith(`bytes ${span}/`) : range.position === 0
-    if (isInPlace === true && !isCut && body.length === range.length) return body
+    if (isInPlace === true && !isOverLimit && body.length === range.length) return body
     const got = headers['content-range'] ?? 'the whole object'
     throw new BucketError(
       'unavailable',
@@ -92,18 +93,18 @@ class S3Client implements S3Bucket {
     // A bucket with versions gives empty pages where many objects were deleted.
     for (let pages = 0; pages < EMPTY_PAGES_MAX; pages++) {
       const query = { 'continuation-token': token, 'list-type': '2', prefix, 'start-after': after }
-      const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: ANSWER_BYTES_MAX })
+      const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: RESPONSE_BYTES_MAX })
       const page = parseList(body.toString())
-      if (page === undefined) throw strangeAnswer(this.#address, action, 'not an object listing')
+      if (page === undefined) throw unexpectedResponse(this.#address, action, 'not an object listing')
       const { objects, isTruncated } = page
       if (objects.some(({ key }) => !key.startsWith(prefix) || key === after)) {
-        throw strangeAnswer(this.#address, action, 'keys that were not requested')
+        throw unexpectedResponse(this.#address, action, 'keys that were not requested')
       }
       if (objects.length > 0 || !isTruncated) return { objects, isTruncated }
       token = page.continuationToken
       if (token === undefined) break
     }
-    throw strangeAnswer(this.#address, action, 'a listing that never ends')
+    throw unexpectedResponse(this.#address, action, 'a listing that never ends')
   }
 
   async delete(key: string): Promise<void> {
@@ -118,14 +119,14 @@ class S3Client implements S3Bucket {
   }
 
   /** Resolves with a success. Each call may be repeated: a put writes the same bytes again. */
-  async #call(call: Call): Promise<HttpAnswer> {
+  async #call(call: Call): Promise<HttpResponse> {
     const { signal, release } = either(this.#closed.signal, call.signal)
     try {
       for (const pauseMs of this.#retryPausesMs) {
         try {
           return await this.#attempt(call, signal)
         } catch (error) {
-          if (!(error instanceof PassingError)) throw error
+          if (!(error instanceof TransientError)) throw error
         }
         await pause(Math.random() * pauseMs, undefined, { signal }).catch(() => signal.throwIfAborted())
       }
@@ -135,11 +136,11 @@ class S3Client implements S3Bucket {
     }
   }
 
-  async #attempt(call: Call, signal: AbortSignal): Promise<HttpAnswer> {
+  async #attempt(call: Call, signal: AbortSignal): Promise<HttpResponse> {
     const url = urlOf(this.#address, call.key, call.query)
-    const answer = await this.#http.send({ ...call, url, headers: await this.#sign(call, url), signal })
-    const { status, headers, body } = answer
-    if (status < 300) return answer
+    const response = await this.#http.send({ ...call, url, headers: await this.#sign(call, url), signal })
+    const { status, headers, body } = response
+    if (status < 300) return response
     const region = headers['x-amz-bucket-region']?.toString()
     const error = refusalError(this.#address, { ...call, status, region, body: body.toString() })
     if (error instanceof CredentialsError) this.#credentials.renewSoon()

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import { FilePool } from '@gregor/log'
 import type { Bucket } from '../bucket.ts'
 import type { TierObject } from '../core/object-keys.ts'
@@ -29,12 +29,12 @@ interface Chunk {
 
 /** The batches of objects, in chunks on the local disk. Those that were used last stay. Readers of one chunk share its request. */
 export class ChunkCache {
-  readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder'>
+  readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory'>
   readonly #bucket: Pick<Bucket, 'get'>
   /** The one that was used last is last. */
   readonly #chunks = new Map<string, Chunk>()
   readonly #loading = new Map<string, Promise<Chunk>>()
-  readonly #fetches = new Gate(FETCHES_MAX)
+  readonly #fetches = new Semaphore(FETCHES_MAX)
   readonly #open: FilePool
   readonly #spares: SpareBuffers
   #emptied: Promise<void> | undefined
@@ -43,7 +43,7 @@ export class ChunkCache {
   #bytesMax = Infinity
   #unwritten = 0
 
-  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheFolder' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
+  constructor(ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory' | 'scheduler'>, bucket: Pick<Bucket, 'get'>) {
     this.#ports = ports
     this.#bucket = bucket
     this.#open = new FilePool({ ...ports, ...OPEN_FILES })
@@ -61,7 +61,7 @@ export class ChunkCache {
   /** Whoever lowers it wants the room now, even if nothing is read. */
   set bytesMax(bytes: number) {
     this.#bytesMax = Math.max(BYTES_MIN, bytes)
-    this.#makeRoom()
+    this.#evictToFit()
   }
 
   /** How many bytes of an object are here from a position on, up to `wantedBytes`. */
@@ -117,7 +117,7 @@ export class ChunkCache {
     chunk.readers++
     const isRead = await this.#readFile(chunk, target, position).catch(() => false)
     chunk.readers--
-    this.#makeRoom()
+    this.#evictToFit()
     if (isRead) return
     // The file is only a copy.
     this.#drop(nameOf(object, number), chunk)
@@ -147,9 +147,9 @@ export class ChunkCache {
     const position = number * CHUNK_BYTES
     const length = Math.min(CHUNK_BYTES, object.recordBytes - position)
     const bytes = await this.#bucket.get(object.key, { position, length, into: this.#spares.take(length) })
-    const path = join(this.#ports.cacheFolder, `${this.#files++}.chunk`)
+    const path = join(this.#ports.cacheDirectory, `${this.#files++}.chunk`)
     this.#bytes += bytes.length
-    this.#makeRoom()
+    this.#evictToFit()
     const isWritten = await this.#write(path, bytes).then(
       () => true,
       () => false
@@ -157,14 +157,14 @@ export class ChunkCache {
     const chunk = { path, sizeBytes: bytes.length, unwritten: isWritten ? undefined : bytes, readers: 0 }
     if (isWritten) this.#spares.give(bytes)
     else this.#unwritten++
-    this.#makeRoom()
+    this.#evictToFit()
     this.#chunks.set(nameOf(object, number), chunk)
     return chunk
   }
 
   async #write(path: string, bytes: Buffer): Promise<void> {
-    const { fileSystem, cacheFolder } = this.#ports
-    this.#emptied ??= fileSystem.removeFolder(cacheFolder).then(() => fileSystem.makeFolder(cacheFolder))
+    const { fileSystem, cacheDirectory } = this.#ports
+    this.#emptied ??= fileSystem.removeDirectory(cacheDirectory).then(() => fileSystem.makeDirectory(cacheDirectory))
     await this.#emptied.catch((error: unknown) => {
       this.#emptied = undefined
       throw error
@@ -173,7 +173,7 @@ export class ChunkCache {
   }
 
   /** A disk that takes no chunk gets back the room of all others. */
-  #makeRoom(): void {
+  #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return
       if (chunk.readers === 0) this.#drop(name, chunk)

@@ -58,8 +58,8 @@ export class ColdReader implements ColdRecords {
 
   prepare(from: Offset): Promise<void> | undefined {
     if (this.#isReady(from)) return undefined
-    const underWay = this.#pause ?? this.#loading.get(from)
-    if (underWay !== undefined) return underWay
+    const inFlight = this.#pause ?? this.#loading.get(from)
+    if (inFlight !== undefined) return inFlight
     if (this.#loading.size >= READERS_MAX) return this.#loading.values().next().value
     const loading = this.#load(from)
       .catch((error: unknown) => this.#failed(asError(error), from))
@@ -174,8 +174,8 @@ export class ColdReader implements ColdRecords {
     if (link === undefined) throw new Error(missingRecords(log, catalog, from))
     const open = await this.#open(link)
     const position = positionBefore(open.footer, from)
-    const atHand = services.chunks.bytesFrom(link.object, position, SEEK_BYTES + options.maxBytes) - SEEK_BYTES
-    const maxBytes = Math.min(options.maxBytes, Math.max(READY_BYTES, atHand))
+    const available = services.chunks.bytesFrom(link.object, position, SEEK_BYTES + options.maxBytes) - SEEK_BYTES
+    const maxBytes = Math.min(options.maxBytes, Math.max(READY_BYTES, available))
     const read = await readObject(open, {
       ...options,
       fromOffset: from,

@@ -1,4 +1,4 @@
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
@@ -14,7 +14,7 @@ export class Footers {
   /** The one that was used last is last. */
   readonly #known = new Map<string, { readonly footer: Footer; readonly bytes: number }>()
   readonly #loading = new Map<string, Promise<Footer>>()
-  readonly #fetches = new Gate(FETCHES_MAX)
+  readonly #fetches = new Semaphore(FETCHES_MAX)
   #bytes = 0
 
   constructor(bucket: Pick<Bucket, 'get'>) {

@@ -6,7 +6,7 @@ import { textOf } from './xml.ts'
 export type S3Action = 's3:PutObject' | 's3:GetObject' | 's3:ListBucket' | 's3:DeleteObject'
 
 /** A failure that may be over in a moment, so the request is sent again. */
-export class PassingError extends BucketError {
+export class TransientError extends BucketError {
   constructor(message: string, options?: ErrorOptions) {
     super('unavailable', message, options)
   }
@@ -30,7 +30,7 @@ export interface Refusal {
   readonly region: string | undefined
 }
 
-const passing = /^(?:SlowDown|RequestTimeout|ConditionalRequestConflict|OperationAborted)$/
+const transient = /^(?:SlowDown|RequestTimeout|ConditionalRequestConflict|OperationAborted)$/
 const full = /Quota|StorageFull|InsufficientStorage|CapExceeded/i
 const badCredentials = /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired)$/
 
@@ -39,7 +39,7 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   const { action, key, status, body } = refusal
   const code = textOf(body, 'Code') ?? ''
   const bucket = `the bucket ${address.bucket}`
-  const said = `(${saidIn(status, body)})`
+  const detail = `(${errorSummary(status, body)})`
   const error = (fault: BucketFault, message: string): BucketError => new BucketError(fault, message)
   const region = refusal.region ?? textOf(body, 'Region') ?? address.region
 
@@ -49,10 +49,10 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
     return error('no-bucket', `${bucket} does not exist at ${address.url}. Create it, or correct gregor.tier.bucket`)
   }
   if (status === 507 || full.test(code)) {
-    return error('full', `${bucket} is full ${said}. Raise its quota, or shorten the retention of tiered topics`)
+    return error('full', `${bucket} is full ${detail}. Raise its quota, or shorten the retention of tiered topics`)
   }
-  if ((status >= 500 && status !== 501) || status === 429 || status === 408 || passing.test(code)) {
-    return new PassingError(`${bucket} is overloaded or unavailable ${said}. Check the health of the object store`)
+  if ((status >= 500 && status !== 501) || status === 429 || status === 408 || transient.test(code)) {
+    return new TransientError(`${bucket} is overloaded or unavailable ${detail}. Check the health of the object store`)
   }
   if (region !== address.region && status <= 400) {
     const remedy = `Set gregor.tier.region=${region}, and gregor.tier.endpoint to the URL of that region`
@@ -61,33 +61,32 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   if (code === 'RequestTimeTooSkewed') {
     return error(
       'forbidden',
-      `the clocks of this host and of ${bucket} differ too much ${said}. Synchronize the clock, for example with NTP`
+      `the clocks of this host and of ${bucket} differ too much ${detail}. Synchronize the clock, for example with NTP`
     )
   }
   if (badCredentials.test(code)) {
     const remedy = 'Check gregor.tier.access.key.id and its secret, or the role selected by gregor.tier.credentials'
-    return new CredentialsError(`${bucket} rejects the credentials ${said}. ${remedy}`)
+    return new CredentialsError(`${bucket} rejects the credentials ${detail}. ${remedy}`)
   }
   if (refusal.headers?.['if-none-match'] !== undefined && [400, 405, 501].includes(status)) {
-    return new ConditionRefusedError(`${bucket} rejects a conditional write ${said}`)
+    return new ConditionRefusedError(`${bucket} rejects a conditional write ${detail}`)
   }
-  if (/kms/i.test(saidIn(status, body))) {
+  if (/kms/i.test(errorSummary(status, body))) {
     const remedy =
       "Grant the brokers' credentials kms:GenerateDataKey and kms:Decrypt on the bucket's key, and check that the key is enabled"
-    return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${said}. ${remedy}`)
+    return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${detail}. ${remedy}`)
   }
   if (status === 401 || status === 403) {
-    const remedy =
-      "Grant the brokers' credentials s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket"
-    return error('forbidden', `${bucket} denies ${action} ${said}. ${remedy}`)
+    const remedy = "Grant the brokers' credentials s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket"
+    return error('forbidden', `${bucket} denies ${action} ${detail}. ${remedy}`)
   }
   if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')
-    return strangeAnswer(address, action, saidIn(status, body))
-  return error('unavailable', `${bucket} rejects ${action} for ${key} ${said}`)
+    return unexpectedResponse(address, action, errorSummary(status, body))
+  return error('unavailable', `${bucket} rejects ${action} for ${key} ${detail}`)
 }
 
 /** For what no store of S3 says at the right address. */
-export function strangeAnswer({ url }: S3Address, action: S3Action, what: string): BucketError {
+export function unexpectedResponse({ url }: S3Address, action: S3Action, what: string): BucketError {
   return new BucketError(
     'no-bucket',
     `${url} did not return a valid S3 response to ${action} (${what}). Check gregor.tier.endpoint, gregor.tier.region and gregor.tier.path.style`
@@ -95,7 +94,7 @@ export function strangeAnswer({ url }: S3Address, action: S3Action, what: string
 }
 
 /** Other elements of an error repeat the request, with its token. */
-export function saidIn(status: number, body: string): string {
+export function errorSummary(status: number, body: string): string {
   const words = [textOf(body, 'Code'), textOf(body, 'Message')].filter((text) => text !== undefined).join(': ')
   return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()
 }
@@ -111,7 +110,8 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
   const { code = cause.message } = cause
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
     const remedy =
-      certificateRemedies[code] ?? 'Set the environment variable NODE_EXTRA_CA_CERTS to the file with its CA certificate'
+      certificateRemedies[code] ??
+      'Set the environment variable NODE_EXTRA_CA_CERTS to the file with its CA certificate'
     return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {
@@ -122,5 +122,8 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
     )
   }
   const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'closed the connection' : 'cannot be reached'
-  return new PassingError(`${origin} ${what} (${code}). Check the network, and that the service is running at this address`, { cause })
+  return new TransientError(
+    `${origin} ${what} (${code}). Check the network, and that the service is running at this address`,
+    { cause }
+  )
 }

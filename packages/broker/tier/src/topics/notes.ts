@@ -1,6 +1,6 @@
 import { TopicId } from '@gregor/base'
 import type { TopicHistory, TopicManifest } from '@gregor/metadata'
-import { bodyOf, type Bucket, getIfThere, listAll } from '../bucket.ts'
+import { bodyOf, type Bucket, getIfExists, listAll } from '../bucket.ts'
 import { DamagedObjectError } from '../core/footer.ts'
 import { topicNotesPrefix } from '../core/object-keys.ts'
 
@@ -11,18 +11,21 @@ export interface TopicNote extends TopicManifest {
 }
 
 /** What a cluster writes again and again while it has topics in the bucket. */
-export interface SignOfLife {
+export interface ClusterHeartbeat {
   readonly writtenMs: number
   readonly everyMs: number
   /** Its topics that are not tiered, and the first of their names. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] }
 }
 
-export const signKey = 'alive.json'
+export const heartbeatKey = 'alive.json'
 export const noteKey = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}topic.json`
 
-export const writeJson = (bucket: Bucket, key: string, value: TopicNote | SignOfLife | TopicHistory): Promise<void> =>
-  bucket.put(key, bodyOf(Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)))
+export const writeJson = (
+  bucket: Bucket,
+  key: string,
+  value: TopicNote | ClusterHeartbeat | TopicHistory
+): Promise<void> => bucket.put(key, bodyOf(Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)))
 
 export async function notedTopics(bucket: Bucket): Promise<TopicId[]> {
   const listed = await listAll(bucket, 'topics/')
@@ -43,10 +46,10 @@ export const readNote = (bucket: Bucket, topicId: TopicId): Promise<TopicNote | 
       [configs, inherited].every(areTexts)
   )
 
-export const readSign = (bucket: Bucket): Promise<SignOfLife | undefined> =>
-  readJson<SignOfLife>(
+export const readHeartbeat = (bucket: Bucket): Promise<ClusterHeartbeat | undefined> =>
+  readJson<ClusterHeartbeat>(
     bucket,
-    signKey,
+    heartbeatKey,
     ({ writtenMs, everyMs, otherTopics }) => isCount(writtenMs) && isCount(everyMs) && Array.isArray(otherTopics?.names)
   )
 
@@ -55,7 +58,7 @@ export async function readJson<Value>(
   key: string,
   isSound: (value: Partial<Value>) => boolean
 ): Promise<Value | undefined> {
-  const bytes = await getIfThere(bucket, key)
+  const bytes = await getIfExists(bucket, key)
   if (bytes === undefined) return undefined
   const value = parsed(bytes.toString())
   if (isSound(value)) return value as Value

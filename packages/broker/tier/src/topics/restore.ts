@@ -2,9 +2,9 @@ import type { TopicId } from '@gregor/base'
 import { leftoverOf } from '@gregor/metadata'
 import type { Bucket } from '../bucket.ts'
 import { DamagedObjectError } from '../core/footer.ts'
-import { folderOf } from '../marker.ts'
-import { bringBack } from './bring-back.ts'
-import { notedTopics, readNote, readSign, type SignOfLife, type TopicNote } from './notes.ts'
+import { directoryOf } from '../marker.ts'
+import { recoverTopic } from './recover-topic.ts'
+import { notedTopics, readNote, readHeartbeat, type ClusterHeartbeat, type TopicNote } from './notes.ts'
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
 
@@ -17,7 +17,7 @@ class RestoreRefusedError extends Error {
 const LONG_SILENT_MS = 5 * 60_000
 /** A cluster that lives may miss a sign, and need this time for a new controller. */
 const FAILOVER_MS = 10_000
-const LOOK_EVERY_MS = 1000
+const POLL_INTERVAL_MS = 1000
 
 interface Noted {
   readonly topicId: TopicId
@@ -26,7 +26,7 @@ interface Noted {
 
 /** Makes the topics anew that the bucket has, and takes the prefix over. A second call does what the first has left. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
-  const place = checkPlace(ports, request.from)
+  const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()
   const { noted, damaged } = found === undefined ? { noted: [], damaged: [] } : await readNotes(found.bucket)
   if (found === undefined || noted.length + damaged.length === 0) {
@@ -37,7 +37,7 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
   const { bucket, marker } = found
   const wanted = request.topics.length === 0 ? noted : [...new Set(request.topics.map((name) => find(noted, name)))]
   const formerCluster = marker.owner === ports.controller.image.clusterId ? null : marker.owner
-  const sign = formerCluster === null ? undefined : await readSign(bucket)
+  const sign = formerCluster === null ? undefined : await readHeartbeat(bucket)
   if (formerCluster !== null && !request.dryRun) {
     if (sign !== undefined && !request.force && (await isAlive(ports, bucket, sign))) {
       throw new RestoreRefusedError(
@@ -53,11 +53,11 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
 }
 
 /** Returns the URL of the cluster's prefix. */
-function checkPlace({ config: { values } }: TopicPorts, from: string): string {
+function checkLocation({ config: { values } }: TopicPorts, from: string): string {
   const [name, ...folders] = from.replace(/^s3:\/\//, '').split('/')
-  const [folder, own] = [folderOf(folders.join('/')), folderOf(values['gregor.tier.prefix'])]
+  const [directory, own] = [directoryOf(folders.join('/')), directoryOf(values['gregor.tier.prefix'])]
   const place = `s3://${values['gregor.tier.bucket']}/${own}`.slice(0, -1)
-  if (name === values['gregor.tier.bucket'] && (folder === '' || folder === own)) return place
+  if (name === values['gregor.tier.bucket'] && (directory === '' || directory === own)) return place
   throw new RestoreRefusedError(
     `This cluster uses ${place}, and a restore does not move records. To restore from ${from}, start all nodes with that gregor.tier.bucket and gregor.tier.prefix.`
   )
@@ -83,15 +83,17 @@ async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; rea
 function find(noted: readonly Noted[], name: string): Noted {
   const found = noted.find(({ topicId, note }) => note.name === name || topicId === name)
   if (found !== undefined) return found
-  throw new RestoreRefusedError(`The bucket has no topic ${name}. Run with --dry-run and no topic names to list its topics.`)
+  throw new RestoreRefusedError(
+    `The bucket has no topic ${name}. Run with --dry-run and no topic names to list its topics.`
+  )
 }
 
-async function isAlive({ clock, scheduler }: TopicPorts, bucket: Bucket, sign: SignOfLife): Promise<boolean> {
+async function isAlive({ clock, scheduler }: TopicPorts, bucket: Bucket, sign: ClusterHeartbeat): Promise<boolean> {
   if (clock.wallMs() - sign.writtenMs > LONG_SILENT_MS) return false
   const untilMs = clock.monotonicMs() + Math.min(2 * sign.everyMs + FAILOVER_MS, LONG_SILENT_MS)
   while (clock.monotonicMs() < untilMs) {
-    await new Promise<void>((resolve) => scheduler.after(LOOK_EVERY_MS, resolve))
-    if ((await readSign(bucket))?.writtenMs !== sign.writtenMs) return true
+    await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve))
+    if ((await readHeartbeat(bucket))?.writtenMs !== sign.writtenMs) return true
   }
   return false
 }
@@ -114,7 +116,7 @@ async function restoreTopic(
       : { ...topic, outcome: 'failed', remarks: [`${refusal}.`] }
   }
   const kept = leftover?.state === 'kept' ? leftover : undefined
-  return bringBack(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
+  return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
 }
 
 /** Damage concerns one topic. A bucket that fails ends the restore. */

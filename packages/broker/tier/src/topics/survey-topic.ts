@@ -1,7 +1,7 @@
-import { Gate, groupBy, Offset, type TopicId } from '@gregor/base'
+import { Semaphore, groupBy, Offset, type TopicId } from '@gregor/base'
 import { decodeProducerSnapshot } from '@gregor/log'
 import type { PartitionOrigin, TopicHistory } from '@gregor/metadata'
-import { type Bucket, getIfThere, listAll } from '../bucket.ts'
+import { type Bucket, getIfExists, listAll } from '../bucket.ts'
 import { agreesUpTo, type Link } from '../core/chain.ts'
 import { type Lineage, lineageOf, type Shared, trustedChain } from '../core/lineage.ts'
 import { parseObject, startKey, type TierObject, topicPrefix } from '../core/object-keys.ts'
@@ -9,7 +9,7 @@ import { type Gap, gapsOf, historyOf, newestOf } from '../core/recovery.ts'
 import { type TransactionsAtEnd, transactionsAtEnd } from '../core/transactions-at-end.ts'
 import { Footers } from '../read/footers.ts'
 
-const PARTITIONS_AT_ONCE = 8
+const PARTITION_CONCURRENCY = 8
 
 /** What the bucket has of a partition. */
 export interface PartitionSurvey extends PartitionOrigin {
@@ -43,10 +43,10 @@ export async function surveyTopic(
   )
   const length = [...objects.keys()].reduce((most, partition) => (partition >= most ? partition + 1 : most), partitions)
   const options = { bucket, footers: new Footers(bucket), history, keepsGaps: false }
-  const gate = new Gate(PARTITIONS_AT_ONCE)
+  const semaphore = new Semaphore(PARTITION_CONCURRENCY)
   return Promise.all(
     Array.from({ length }, (_, partition) =>
-      gate.run(() => surveyPartition({ topicId, partition }, objects.get(partition) ?? [], options))
+      semaphore.run(() => surveyPartition({ topicId, partition }, objects.get(partition) ?? [], options))
     )
   )
 }
@@ -56,7 +56,7 @@ export async function surveyPartition(
   objects: readonly TierObject[],
   { bucket, footers, history, keepsGaps }: SurveyOptions
 ): Promise<PartitionSurvey> {
-  const noted = Number((await getIfThere(bucket, startKey(place)))?.toString())
+  const noted = Number((await getIfExists(bucket, startKey(place)))?.toString())
   const notedStart = Number.isSafeInteger(noted) ? noted : 0
   const empty = {
     startOffset: notedStart,

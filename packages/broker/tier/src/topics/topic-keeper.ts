@@ -1,8 +1,8 @@
 import { asError, type Timer } from '@gregor/base'
 import type { MetadataDelta } from '@gregor/metadata'
-import { Emptier } from './emptier.ts'
+import { ObjectDeleter } from './object-deleter.ts'
 import type { TopicPorts } from './ports.ts'
-import { Scribe } from './scribe.ts'
+import { ManifestWriter } from './manifest-writer.ts'
 
 /** A restore waits for some of these, to be sure that a cluster is gone. */
 const ROUND_MS_MAX = 30_000
@@ -15,7 +15,7 @@ export class TopicKeeper {
   readonly #ports: TopicPorts
   readonly #everyMs: number
   /** Made anew when this node becomes the active controller, since another one has changed the bucket. */
-  #workers: { readonly scribe: Scribe; readonly emptier: Emptier } | undefined
+  #workers: { readonly manifestWriter: ManifestWriter; readonly objectDeleter: ObjectDeleter } | undefined
   /** The jobs under way. None waits for another: a cluster that deletes for hours still shows that it lives. */
   readonly #running = new Set<string>()
   /** The jobs whose failure is logged. */
@@ -33,8 +33,9 @@ export class TopicKeeper {
 
   apply({ configs, partitions, removedTopics }: MetadataDelta): void {
     if (!this.#isActive) return void (this.#workers = undefined)
-    const isNews = configs.length + removedTopics.length > 0 || partitions.some(({ before }) => before === undefined)
-    if (!isNews && this.#workers !== undefined) return
+    const hasChanged =
+      configs.length + removedTopics.length > 0 || partitions.some(({ before }) => before === undefined)
+    if (!hasChanged && this.#workers !== undefined) return
     this.#soon ??= this.#ports.scheduler.after(SOON_MS, () => {
       this.#soon = undefined
       this.#round()
@@ -60,23 +61,23 @@ export class TopicKeeper {
 
   #round(): void {
     if (!this.#isActive) return void (this.#workers = undefined)
-    this.#workers ??= { scribe: new Scribe(this.#ports), emptier: new Emptier(this.#ports) }
-    const { scribe, emptier } = this.#workers
-    void this.#run('write the cluster heartbeat', () => scribe.sign(this.#everyMs))
-    void this.#run('write topic manifests', () => scribe.writeNotes())
-    void this.#run('delete the objects of deleted topics', () => this.#empty(emptier))
+    this.#workers ??= { manifestWriter: new ManifestWriter(this.#ports), objectDeleter: new ObjectDeleter(this.#ports) }
+    const { manifestWriter, objectDeleter } = this.#workers
+    void this.#run('write the cluster heartbeat', () => manifestWriter.writeHeartbeat(this.#everyMs))
+    void this.#run('write topic manifests', () => manifestWriter.writeNotes())
+    void this.#run('delete the objects of deleted topics', () => this.#empty(objectDeleter))
   }
 
   /** Topics take turns, and one that fails does not hold up the others. */
-  async #empty(emptier: Emptier): Promise<void> {
-    const waiting = new Set(emptier.due().keys())
+  async #empty(objectDeleter: ObjectDeleter): Promise<void> {
+    const waiting = new Set(objectDeleter.due().keys())
     let failure: Error | undefined
     while (waiting.size > 0 && this.#isActive) {
-      const due = emptier.due()
+      const due = objectDeleter.due()
       for (const topicId of waiting) {
         const leftover = due.get(topicId)
         try {
-          if (leftover !== undefined && this.#isActive && (await emptier.step(topicId, leftover))) continue
+          if (leftover !== undefined && this.#isActive && (await objectDeleter.step(topicId, leftover))) continue
         } catch (error) {
           failure = asError(error)
         }

@@ -6,10 +6,10 @@ import { afterAll, describe, expect, test } from '@jest/globals'
 import { type Credentials, RenewedCredentials } from '../../src/s3/credentials.ts'
 import { answer, bucketAt, mockServer, refusal } from '../support/mock-server.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'gregor-credentials-'))
-const tokenFile = join(folder, 'token')
+const directory = mkdtempSync(join(tmpdir(), 'gregor-credentials-'))
+const tokenFile = join(directory, 'token')
 writeFileSync(tokenFile, 'from-the-file\n')
-afterAll(() => rmSync(folder, { recursive: true }))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 const withoutKeys = { 'gregor.tier.access.key.id': undefined, 'gregor.tier.secret.access.key': undefined }
 const role = { AccessKeyId: 'ROLE', SecretAccessKey: 'hidden', Token: 'session', Expiration: '2999-01-01T00:00:00Z' }
@@ -56,7 +56,9 @@ describe('sources', () => {
     expect(String(sts.seen[1]!.body)).toMatch(
       /^Action=AssumeRoleWithWebIdentity&.*RoleArn=a%3Ab&.*Token=from-the-file$/
     )
-    await expect(signedWith('web-identity', environment)).rejects.toThrow('responded with 403 AccessDenied. Check the role')
+    await expect(signedWith('web-identity', environment)).rejects.toThrow(
+      'responded with 403 AccessDenied. Check the role'
+    )
   })
 
   test('gregor.tier.credentials: container asks the agent of its environment', async () => {

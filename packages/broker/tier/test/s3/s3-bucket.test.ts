@@ -297,7 +297,9 @@ describe('failures', () => {
 
   test('a closed port and the wrong protocol are named', async () => {
     const store = await mockServer(ok)
-    await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow('Check the URL scheme, http or https')
+    await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow(
+      'Check the URL scheme, http or https'
+    )
     await once(store.server.close(), 'close')
     await expect(bucketAt(store).get('k')).rejects.toThrow(`${store.url} cannot be reached (ECONNREFUSED)`)
   })

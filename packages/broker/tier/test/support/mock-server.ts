@@ -35,13 +35,13 @@ export interface MockServer {
 }
 
 /** Listens on loopback until the test ends. It gives the answers in turn, and the last one from then on. */
-export async function mockServer(...answers: Answer[]): Promise<MockServer> {
+export async function mockServer(...responses: Answer[]): Promise<MockServer> {
   const seen: Seen[] = []
   const server = createServer((request, response) => {
     const { method, url, headers, socket } = request
     const respond = (body: Buffer): unknown => {
       seen.push({ method, url, headers, body, port: socket.remotePort })
-      return (answers[seen.length - 1] ?? answers.at(-1)!)(response, seen.at(-1)!)
+      return (responses[seen.length - 1] ?? responses.at(-1)!)(response, seen.at(-1)!)
     }
     buffer(request).then(respond, () => {})
   })

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { type FileSystem, Offset } from '@gregor/base'
 import { defaultBrokerConfig } from '@gregor/config'
 import { type LogConfig, type LogRead, memoryFileSystem, type PartitionLog } from '@gregor/log'
@@ -76,7 +76,7 @@ export class TieredLeader {
         ...ports,
         random: seededRandom(after === undefined ? 1 : 2),
         fileSystem: cacheDisk,
-        cacheFolder: '/cache',
+        cacheDirectory: '/cache',
         deleteRecords: async ({ offset }) => {
           await log.setLogStartOffset(Offset(offset))
           return { errorCode: this.startCode, lowWatermark: log.logStartOffset }
@@ -138,7 +138,7 @@ export class TieredLeader {
     this.time.advance(ms)
     for (let quiet = 0, seen = -1; quiet < 200; quiet = seen === this.calls.length ? quiet + 1 : 0) {
       seen = this.calls.length
-      await nextTurn()
+      await yieldToEventLoop()
     }
   }
 

@@ -1,4 +1,4 @@
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import { count } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Session } from '../session.ts'
@@ -14,7 +14,7 @@ export async function examineQueues(session: Session): Promise<Check[]> {
   const { groups } = await allGroups(session.cluster)
   const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
   if (queues.length === 0) return []
-  const gate = new Gate(AT_ONCE_MAX)
+  const gate = new Semaphore(AT_ONCE_MAX)
   const findings = await Promise.all(queues.map(({ id }) => gate.run(() => findingsOf(session, id))))
   return [
     { name: 'queues', summary: `${count(queues.length, 'share group')}, nothing is held up`, findings: findings.flat() }

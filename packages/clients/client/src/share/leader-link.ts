@@ -1,4 +1,4 @@
-import { Gate, groupBy } from '@gregor/base'
+import { Semaphore, groupBy } from '@gregor/base'
 import { ErrorCode, prepareZstd } from '@gregor/protocol'
 import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
 import { KafkaError } from '../errors.ts'
@@ -67,7 +67,7 @@ export class LeaderLink {
   readonly #member: MemberName
   readonly #locks: Locks
   readonly #unpack: UnpackLimits | undefined
-  readonly #turn = new Gate(1)
+  readonly #turn = new Semaphore(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
 

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { Gate, type Random } from '@gregor/base'
+import { Semaphore, type Random } from '@gregor/base'
 import type { BrokerInside } from '@gregor/kafka-api'
 import type { PasswordMechanism } from '@gregor/config'
 import { saltPassword, scramKeys, type ScramMechanism } from '@gregor/protocol'
@@ -27,7 +27,7 @@ export class Passwords {
   readonly #users: Users | undefined
   readonly #key: Uint8Array
   /** The threads that derive keys also write the logs: logins get one of them. */
-  readonly #thread = new Gate(1)
+  readonly #thread = new Semaphore(1)
   /** The addresses of the attempts that wait for it. */
   readonly #waiting: string[] = []
   /** Checks that run or have succeeded, by a digest of user, password and credential: Basic sends them with every request. */

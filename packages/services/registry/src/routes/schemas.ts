@@ -1,4 +1,4 @@
-import { nextTurn } from '@gregor/base'
+import { yieldToEventLoop } from '@gregor/base'
 import { HttpError, type Stream } from '@gregor/http'
 import { type SchemaTag, schemaTypes } from '@gregor/schemas'
 import { errors } from '../core/errors.ts'
@@ -123,7 +123,7 @@ async function listSchemas(call: Call): Promise<Stream> {
       part += (index === 0 ? '' : ',') + JSON.stringify(versionFields(call, version))
       if (part.length < PART_LENGTH) continue
       await write(part)
-      await nextTurn(call.request.node)
+      await yieldToEventLoop(call.request.node)
       if (call.request.signal.aborted) return
       part = ''
     }

@@ -1,4 +1,4 @@
-import { asError, Gate, type Logger, nextTurn } from '@gregor/base'
+import { asError, Semaphore, type Logger, yieldToEventLoop } from '@gregor/base'
 import { pause } from '@gregor/http'
 import { RegistryState } from '../core/state.ts'
 import type { Time } from './patience.ts'
@@ -29,7 +29,7 @@ const WARNINGS_MAX = 20
 /** This broker's copy of the registry. Nothing is read before its first use. */
 export class StoreReader {
   readonly #ports: ReaderPorts
-  readonly #oneAtATime = new Gate(1)
+  readonly #oneAtATime = new Semaphore(1)
   #copy = emptyCopy()
   #caughtUpMs = 0
   #waiting: Promise<Term | undefined> | undefined
@@ -109,9 +109,9 @@ export class StoreReader {
         )
       }
       // Requests read the current copy meanwhile, and must not see half of a change.
-      if (copy !== this.#copy && count++ % RECORDS_PER_TURN === 0) await nextTurn(this.#ports)
+      if (copy !== this.#copy && count++ % RECORDS_PER_TURN === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next
-    await nextTurn(this.#ports)
+    await yieldToEventLoop(this.#ports)
   }
 }

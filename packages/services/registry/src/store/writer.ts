@@ -1,4 +1,4 @@
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import type { Decision } from '../core/decision.ts'
 import { idsToKeep } from '../core/deleting.ts'
 import { errors } from '../core/errors.ts'
@@ -31,7 +31,7 @@ const busy = (): Error =>
 export class StoreWriter {
   readonly #ports: Ports
   readonly #reader: StoreReader
-  readonly #oneAtATime = new Gate(1)
+  readonly #oneAtATime = new Semaphore(1)
   /** The last write, unless it is in doubt. */
   #settled: { readonly term: Term; readonly end: number } | undefined
 

@@ -1,4 +1,4 @@
-import { Gate, nextTurn, type Result, type Scheduler } from '@gregor/base'
+import { Semaphore, yieldToEventLoop, type Result, type Scheduler } from '@gregor/base'
 import {
   attributesOf,
   CompressionCodec,
@@ -29,7 +29,7 @@ const UNPACKED_MAX = 2
 /** Checks that the records of a batch name schemas that are registered for their topic. It never looks at the payload. */
 export class RecordChecker {
   readonly #ports: Ports
-  readonly #unpacked = new Gate(UNPACKED_MAX)
+  readonly #unpacked = new Semaphore(UNPACKED_MAX)
 
   constructor(ports: Ports) {
     this.#ports = ports
@@ -76,7 +76,7 @@ export class RecordChecker {
       const batchIndex = count++
       if (record.start - turnStart > BYTES_PER_TURN) {
         turnStart = record.start
-        await nextTurn(this.#ports)
+        await yieldToEventLoop(this.#ports)
       }
       const claim = claimOf(batch, record, rule.field)
       if (claim === undefined) continue

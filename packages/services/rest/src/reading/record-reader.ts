@@ -1,4 +1,4 @@
-import { nextTurn } from '@gregor/base'
+import { yieldToEventLoop } from '@gregor/base'
 import { offsetsAt } from '@gregor/admin/consume'
 import {
   byLeader,
@@ -117,7 +117,7 @@ export class RecordReader {
     wait: { readonly waitMs: number; readonly signal: AbortSignal },
     limits: TakeLimits = {}
   ): Promise<ReadRecord[]> {
-    await nextTurn(this.#context.node)
+    await yieldToEventLoop(this.#context.node)
     await this.#findLeaders()
     if (this.#failure === undefined && !wait.signal.aborted) {
       // Without this wait, a client that polls rarely and briefly might never get records.

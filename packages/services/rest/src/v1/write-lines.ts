@@ -1,4 +1,4 @@
-import { nextTurn } from '@gregor/base'
+import { yieldToEventLoop } from '@gregor/base'
 import { linesOf, LongLineError } from '@gregor/admin'
 import { count } from '@gregor/base/format'
 import { holdBack } from '@gregor/client'
@@ -75,7 +75,7 @@ async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGener
       const records = some.flatMap((text) => recordOf(text, ++line, writing) ?? [])
       const bytes = some.reduce((sum, { length }) => sum + length + commonBytes, 0)
       if (records.length > 0) yield { records: await writing.encoder.encode(records), bytes }
-      await nextTurn(request.node)
+      await yieldToEventLoop(request.node)
     }
   }
 }

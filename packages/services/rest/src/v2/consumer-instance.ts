@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import type { CommittedOffset } from '@gregor/admin/groups'
 import { type FetchPosition, logPlace, type MemberOptions, partitionText, type TopicPartition } from '@gregor/client'
 import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
@@ -33,7 +33,7 @@ export class ConsumerInstance {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #session: OpenSession
   readonly #reader: RecordReader
-  readonly #gate = new Gate(1)
+  readonly #gate = new Semaphore(1)
   /** What this instance has committed last in its partitions. */
   readonly #committed = new Map<string, number>()
   #subscription: Subscription | undefined

@@ -1,4 +1,4 @@
-import { nextTurn } from '@gregor/base'
+import { yieldToEventLoop } from '@gregor/base'
 import { type Answer, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
@@ -48,7 +48,7 @@ async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGener
         throw refusal(RestCode.unavailable, 'The broker stops. Send the unanswered records to another.')
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
       yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
-      await nextTurn(request.node)
+      await yieldToEventLoop(request.node)
     }
   } catch (error) {
     yield lineOf(restErrorOf(error))

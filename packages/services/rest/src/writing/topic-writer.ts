@@ -1,4 +1,4 @@
-import { Gate, groupBy } from '@gregor/base'
+import { Semaphore, groupBy } from '@gregor/base'
 import { BatchSender, partitionOfKey, partitionText, RefusedError, type Written } from '@gregor/client'
 import { brokerConfigSources, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
 import { type HttpError, type HttpRequest, rights } from '@gregor/http'
@@ -84,7 +84,7 @@ export class TopicWriter {
       timestamp,
       partition: partition ?? (key === null ? this.#keylessPartition : partitionOfKey(key, count))
     }))
-    const gate = new Gate(PARTITIONS_AT_ONCE)
+    const gate = new Semaphore(PARTITIONS_AT_ONCE)
     const partitions = groupBy(pending, ({ partition }) => partition)
     await Promise.all(Array.from(partitions, ([partition, own]) => gate.run(() => this.#writeOrFail(partition, own))))
     return pending.map(({ result }) => result!)

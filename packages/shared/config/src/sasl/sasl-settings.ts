@@ -129,7 +129,7 @@ function readMechanism(options: {
 
 /** Kafka's class for tokens, by its present name and its former one. */
 const tokenHandlers = ['', 'secured.'].map(
-  (folder) => `org.apache.kafka.common.security.oauthbearer.${folder}OAuthBearerValidatorCallbackHandler`
+  (directory) => `org.apache.kafka.common.security.oauthbearer.${directory}OAuthBearerValidatorCallbackHandler`
 )
 
 /** A class that would check passwords or tokens: without it, others might get in than the file allows. */

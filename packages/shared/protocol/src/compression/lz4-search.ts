@@ -47,7 +47,7 @@ interface Match {
 /** Finds earlier places with the same bytes, the nearest first. */
 class MatchSearch {
   readonly #block: Buffer
-  readonly #triesMax: number
+  readonly #attemptsMax: number
   /** The last place with each hash of four bytes, and the place before each place with the same hash; -1 = none. */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
@@ -55,7 +55,7 @@ class MatchSearch {
 
   constructor(block: Buffer, triesMax: number) {
     this.#block = block
-    this.#triesMax = triesMax
+    this.#attemptsMax = triesMax
     this.#before = new Int32Array(block.length)
   }
 
@@ -67,7 +67,7 @@ class MatchSearch {
     let bytes = MATCH_BYTES_MIN - 1
     let distance = 0
     let place = this.#last[this.#hash(at)]!
-    for (let tries = this.#triesMax; place >= 0 && tries > 0 && bytes < enough; tries--) {
+    for (let attempts = this.#attemptsMax; place >= 0 && attempts > 0 && bytes < enough; attempts--) {
       // Only a place that agrees one byte further than the best so far is worth a look.
       if (block[place + bytes] === block[at + bytes]) {
         let same = 0

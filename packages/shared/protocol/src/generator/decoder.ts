@@ -125,13 +125,13 @@ function decodeEachElement(plan: MessagePlan, struct: PlannedStruct, field: Plan
     return `for (let left = ${count(false)}; left > 0; left--) ${variable}.push(${element})`
   }
   const everywhere = nullable !== undefined && covers(nullable, field.presence)
-  const asked = everywhere
+  const requested = everywhere
     ? count(true)
     : nullable === undefined
       ? count(false)
       : `${inRange(nullable, field.presence)!} ? ${count(true)} : ${count(false)}`
   return `{
-  const count = ${asked}
+  const count = ${requested}
   if (count < 0) ${variable} = null
   else {
     ${variable} = []

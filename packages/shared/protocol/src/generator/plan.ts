@@ -121,7 +121,9 @@ function planStruct(struct: Struct, name: string, reach: VersionRange): PlannedS
 function planField(field: Field, path: string, presence: VersionRange, reach: VersionRange): PlannedField {
   const { name, type, options } = field
   const nullable = options.nullable === undefined ? undefined : intersect(parseVersions(options.nullable), presence)
-  invariant(!options.nullable === !nullable, 'a nullable field is nullable in a version that includes it', { field: path })
+  invariant(!options.nullable === !nullable, 'a nullable field is nullable in a version that includes it', {
+    field: path
+  })
   const variable = TAKEN.has(name) || RESERVED.has(name) ? `${name}Field` : name
   return { name, variable, path, type, options, presence, nullable, optional: isOptional(field, presence, reach) }
 }

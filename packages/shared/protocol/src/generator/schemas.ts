@@ -2,13 +2,13 @@ import { readdirSync } from 'node:fs'
 import type { MessageSchema } from '../schema/schema.ts'
 
 /** The files of this folder are the list of all messages: each exports one schema. */
-const folder = new URL('../schema/messages/', import.meta.url)
+const directory = new URL('../schema/messages/', import.meta.url)
 
 const isCode = (name: string): boolean => /(?<!\.d)\.[jt]s$/.test(name)
 const modules: readonly Readonly<Record<string, MessageSchema>>[] = await Promise.all(
-  readdirSync(folder)
+  readdirSync(directory)
     .filter(isCode)
-    .map((name) => import(new URL(name, folder).href))
+    .map((name) => import(new URL(name, directory).href))
 )
 const schemas = modules.flatMap((module) => Object.values(module))
 

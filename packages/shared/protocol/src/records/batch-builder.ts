@@ -36,7 +36,7 @@ export class BatchBuilder {
     else if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
     const delta = { offset: this.#count, timestamp: timestamp - this.#baseTimestamp }
     const length = recordBytes(record, delta)
-    this.#makeRoom(varintBytes(length) + length)
+    this.#ensureCapacity(varintBytes(length) + length)
     this.#end = putRecord(this.#buffer, putVarint(this.#buffer, this.#end, length), record, delta)
     this.#count++
   }
@@ -52,7 +52,7 @@ export class BatchBuilder {
     })
   }
 
-  #makeRoom(bytes: number): void {
+  #ensureCapacity(bytes: number): void {
     const needed = this.#end + bytes
     if (needed <= this.#buffer.length) return
     const larger = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2))

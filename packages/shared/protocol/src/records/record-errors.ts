@@ -27,7 +27,7 @@ export class RecordErrors {
   readonly #rules: RecordRules
   readonly #named: RecordError[] = []
   #count = 0
-  #untimely: string | undefined
+  #timestampError: string | undefined
 
   constructor(rules: RecordRules) {
     this.#rules = rules
@@ -39,7 +39,7 @@ export class RecordErrors {
     if (timestamps === undefined || timestamp === NO_TIMESTAMP) return
     const message = timestampError(timestamp, timestamps)
     if (message === undefined) return
-    this.#untimely ??= message
+    this.#timestampError ??= message
     this.#add(batchIndex, message)
   }
 
@@ -54,8 +54,8 @@ export class RecordErrors {
     if (first === undefined) return undefined
     const others = this.#count > 1 ? ` (and ${this.#count - 1} more records in the batch are invalid)` : ''
     return {
-      code: this.#untimely === undefined ? ErrorCode.INVALID_RECORD : ErrorCode.INVALID_TIMESTAMP,
-      message: `No records of the batch were appended. ${this.#untimely ?? first.message}${others}.`,
+      code: this.#timestampError === undefined ? ErrorCode.INVALID_RECORD : ErrorCode.INVALID_TIMESTAMP,
+      message: `No records of the batch were appended. ${this.#timestampError ?? first.message}${others}.`,
       recordErrors: this.#named
     }
   }

@@ -36,7 +36,8 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
     skipBytes(reader, 0)
     skipBytes(reader, -1)
   }
-  if (reader.position !== end) throw malformed(`its length is ${length} bytes, which does not match the size of its fields`)
+  if (reader.position !== end)
+    throw malformed(`its length is ${length} bytes, which does not match the size of its fields`)
   return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
 }
 

@@ -81,7 +81,8 @@ function checkShape(records: Buffer, batchBytesMax: number): RecordsFault | unde
 
 function checkCount(header: BatchHeader): RecordsFault | undefined {
   const { count, baseOffset, lastOffset, sizeBytes, attributes } = header
-  if (baseOffset !== 0) return invalid(`The base offset is ${baseOffset}; producers must send 0, because the broker assigns offsets.`)
+  if (baseOffset !== 0)
+    return invalid(`The base offset is ${baseOffset}; producers must send 0, because the broker assigns offsets.`)
   if (count <= 0) return invalid(`The record batch declares ${count} records.`)
   if (lastOffset - baseOffset !== count - 1) {
     return invalid(`The record batch declares ${count} records but spans ${lastOffset - baseOffset + 1} offsets.`)

@@ -211,7 +211,8 @@ export class Reader {
 
   /** Checks that a tagged field that this version knows took the size it claimed. */
   finishTaggedField(end: number): void {
-    if (this.position !== end) throw malformed(`tagged field ends at byte ${this.position}, but its size implies ${end}`)
+    if (this.position !== end)
+      throw malformed(`tagged field ends at byte ${this.position}, but its size implies ${end}`)
   }
 
   /** Passes over a tagged field that this version does not know. */

@@ -265,7 +265,9 @@ export class Writer {
   /** Overwrites four bytes already written, such as the size of a frame. */
   patchInt32(position: number, value: number): void {
     const first = this.references[0]
-    invariant(position + 4 <= (first?.position ?? this.position), 'a patch must precede all referenced buffers', { position })
+    invariant(position + 4 <= (first?.position ?? this.position), 'a patch must precede all referenced buffers', {
+      position
+    })
     this.buffer.writeInt32BE(value, position)
   }
 

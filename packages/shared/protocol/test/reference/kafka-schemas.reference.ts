@@ -12,9 +12,9 @@ import { readReference, type ReferenceMessage } from './reference.ts'
 let reference: Map<string, ReferenceMessage>
 
 beforeAll(() => {
-  const folder = process.env['GREGOR_KAFKA_MESSAGES']
-  if (!folder) throw new Error("GREGOR_KAFKA_MESSAGES must name the folder of Kafka's message schemas")
-  reference = readReference(folder)
+  const directory = process.env['GREGOR_KAFKA_MESSAGES']
+  if (!directory) throw new Error("GREGOR_KAFKA_MESSAGES must name the folder of Kafka's message schemas")
+  reference = readReference(directory)
 })
 
 /** Keys 52 to 82 that brokers and controllers of Kafka use among themselves; ours speak gRPC. */

@@ -27,9 +27,9 @@ export interface ReferenceMessage {
 }
 
 /** All messages in the folder that `messages.sh` filled, by name. */
-export function readReference(folder: string): Map<string, ReferenceMessage> {
+export function readReference(directory: string): Map<string, ReferenceMessage> {
   const messages = new Map<string, ReferenceMessage>()
-  for (const path of jsonFiles(folder)) {
+  for (const path of jsonFiles(directory)) {
     const text = readFileSync(path, 'utf8').replace(/^\s*\/\/.*$/gm, '')
     messages.set(basename(path, '.json'), JSON.parse(text, withVersions) as ReferenceMessage)
   }
@@ -42,9 +42,9 @@ function withVersions(_key: string, value: unknown): unknown {
   return { ...value, versions: value.taggedVersions }
 }
 
-function jsonFiles(folder: string): string[] {
-  return readdirSync(folder).flatMap((name) => {
-    const path = join(folder, name)
+function jsonFiles(directory: string): string[] {
+  return readdirSync(directory).flatMap((name) => {
+    const path = join(directory, name)
     if (statSync(path).isDirectory()) return jsonFiles(path)
     return path.endsWith('.json') && path.includes(join('common', 'message')) ? [path] : []
   })

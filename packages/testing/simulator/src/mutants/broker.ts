@@ -12,7 +12,7 @@ export const brokerMutants: readonly Mutant[] = [
   },
   {
     name: 'produce-answers-first-partition',
-    in: 'placeOf',
+    in: 'targetOf',
     find: 'entry: entries.length - 1 };',
     replace: 'entry: 0 };',
     breaks: "All partitions of a request get the first partition's response.",

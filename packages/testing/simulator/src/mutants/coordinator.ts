@@ -13,7 +13,7 @@ export const coordinatorMutants: readonly Mutant[] = [
   {
     name: 'commit-ignores-generation',
     in: 'validateCommit',
-    find: 'if (!isPresentGeneration(group, memberId, generation))',
+    find: 'if (!isCurrentGeneration(group, memberId, generation))',
     replace: 'if (generation > group.generation)',
     breaks: 'A member of an earlier generation can commit offsets.',
     violates: ['C3']

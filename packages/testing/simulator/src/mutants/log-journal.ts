@@ -13,7 +13,7 @@ export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-name-not-durable',
     in: 'commit',
-    find: 'if (isNew)\n            await this.#options.fileSystem.syncFolder(this.#options.folder);',
+    find: 'if (isNew)\n            await this.#options.fileSystem.syncDirectory(this.#options.folder);',
     replace: '',
     breaks: 'The directory entry of a new journal file can be lost in a power failure.',
     violates: ['P3', 'P5', 'P7', 'S1']

@@ -94,7 +94,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'clean-marker-stays',
     in: 'takeCleanMarker',
-    find: 'await fileSystem.remove(path);\n    await fileSystem.syncFolder(folder);',
+    find: 'await fileSystem.remove(path);\n    await fileSystem.syncDirectory(folder);',
     replace: '',
     breaks: 'The clean shutdown marker is not removed, so the next crash looks like a clean shutdown.',
     violates: ['P3', 'S1'],

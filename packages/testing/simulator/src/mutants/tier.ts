@@ -32,7 +32,7 @@ export const tierMutants: readonly Mutant[] = [
   {
     name: 'tier-keeps-objects-below-start',
     in: 'expireObjects',
-    find: '&& uselessObjects(expiring).length === 0',
+    find: '&& obsoleteObjects(expiring).length === 0',
     replace: '',
     breaks: 'Objects are not deleted if a client or an earlier leader advanced the log start offset.',
     violates: ['O5'],

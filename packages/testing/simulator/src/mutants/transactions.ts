@@ -70,7 +70,7 @@ export const transactionMutants: readonly Mutant[] = [
   },
   {
     name: 'transaction-partition-not-added',
-    in: 'askCoordinator',
+    in: 'queryCoordinator',
     find: 'verifyOnly: !adds',
     replace: 'verifyOnly: true',
     breaks: 'Leaders only verify the partitions that they should add to a transaction.',

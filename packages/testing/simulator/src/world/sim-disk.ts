@@ -1,4 +1,4 @@
-import { passingCode, ShortageRetry, silentLogger } from '@gregor/base'
+import { transientErrorCode, ShortageRetry, silentLogger } from '@gregor/base'
 import { type FileOperation, LOG_SUFFIX, type MemoryFileSystem, memoryFileSystem } from '@gregor/log'
 import { RaftDisk } from './raft-disk.ts'
 import type { SeededRandom } from './random.ts'
@@ -164,7 +164,7 @@ export class SimDisk {
 
   #failed(code: string, path: string): Error {
     const error = Object.assign(new Error(`${code}: ${path}`), { code, path })
-    if (passingCode(error) === undefined) this.failures++
+    if (transientErrorCode(error) === undefined) this.failures++
     else this.shortages++
     return error
   }

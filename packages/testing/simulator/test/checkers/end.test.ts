@@ -86,7 +86,7 @@ describe('not healed', () => {
     expect(await ends(healed, nodes)).toBe('P17')
     nodes[2]!.logs.clear()
     expect(await ends(healed, nodes)).toBe('none')
-    await nodes[2]!.disk.makeFolder('/data/orders-0')
+    await nodes[2]!.disk.makeDirectory('/data/orders-0')
     expect(await ends(healed, nodes)).toBe('P17')
   })
 

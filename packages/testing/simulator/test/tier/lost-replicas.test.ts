@@ -48,7 +48,7 @@ async function removeFolders(stage: Stage): Promise<void> {
   await stopAll(stage)
   for (const { disk } of stage.cluster.nodes) {
     disk.intercept(undefined)
-    if ((await disk.stat('/data/t-0')) !== undefined) await disk.removeFolder('/data/t-0')
+    if ((await disk.stat('/data/t-0')) !== undefined) await disk.removeDirectory('/data/t-0')
   }
 }
 

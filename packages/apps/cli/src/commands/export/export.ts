@@ -68,7 +68,7 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
 /** Readers take all files of a folder as one table, so a second export would give them records twice. */
 async function prepareFolder({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
   if (places.length === 0) return
-  await fileSystem.makeFolder(folder)
+  await fileSystem.makeDirectory(folder)
   const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))
   if (earlier !== undefined)
     throw new CommandError(`${folder} has ${earlier} of an earlier export; --out names another folder`)

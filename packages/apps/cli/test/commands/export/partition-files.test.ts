@@ -15,7 +15,7 @@ const plain = (offset: number): KafkaRecord => ({
 
 async function open(limits = { rowGroupBytes: 1000, fileBytes: 1 << 20 }) {
   const fileSystem = memoryFileSystem()
-  await fileSystem.makeFolder('/out')
+  await fileSystem.makeDirectory('/out')
   const bytesOf = async (name: string) => new Uint8Array(await fileSystem.readFile(`/out/${name}`)).buffer
   return {
     files: new PartitionFiles(place, { fileSystem, folder: '/out', limits }),

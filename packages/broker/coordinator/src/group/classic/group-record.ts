@@ -37,7 +37,7 @@ export function groupMetadataRecord(
 }
 
 /** The record of a group without a leader. A coordinator that loads it starts a rebalance. */
-export function unledGroupRecord(group: ClassicGroup): GroupRecord {
+export function leaderlessGroupRecord(group: ClassicGroup): GroupRecord {
   return groupMetadataRecord({ ...group, leaderId: undefined })
 }
 

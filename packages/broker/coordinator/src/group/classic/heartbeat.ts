@@ -4,7 +4,7 @@ import { heartbeatToConsumerGroup } from '../consumer/classic-members/heartbeat.
 import type { GroupContext } from '../context.ts'
 import type { HeartbeatInput } from '../inputs.ts'
 import { GroupStateName } from './classic-group.ts'
-import { isPresentGeneration, validateMember } from './members.ts'
+import { isCurrentGeneration, validateMember } from './members.ts'
 import { extendSession } from './session.ts'
 
 /** Heartbeat (key 12): extends the member's session, and tells the member to rejoin during a rebalance. */
@@ -20,7 +20,7 @@ function receive(context: GroupContext, request: HeartbeatRequest): ErrorCode {
   if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
   const refusal = validateMember(group, request)
   if (refusal !== ErrorCode.NONE) return refusal
-  if (!isPresentGeneration(group, request.memberId, request.generationId)) return ErrorCode.ILLEGAL_GENERATION
+  if (!isCurrentGeneration(group, request.memberId, request.generationId)) return ErrorCode.ILLEGAL_GENERATION
   extendSession(context, group, group.members.get(request.memberId)!)
   return group.state === GroupStateName.preparingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }

@@ -39,7 +39,7 @@ export function join(context: GroupContext, input: JoinInput): void {
   const group =
     request.memberId === '' ? getOrCreateGroup(context, request.groupId) : liveGroup(context, request.groupId)
   if (group === undefined) return refuse(ErrorCode.UNKNOWN_MEMBER_ID)
-  if (!hasRoom(context, group, request.memberId)) {
+  if (!hasCapacity(context, group, request.memberId)) {
     dropRefusedMember(context, group, request.memberId)
     return context.respond(requestId, joinFailure(ErrorCode.GROUP_MAX_SIZE_REACHED, ''))
   }
@@ -67,7 +67,7 @@ function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup 
  * Applies group.max.size. During the join phase only members that have rejoined count, so a group that is too large
  * loses those that rejoin last. Otherwise existing members are always accepted.
  */
-function hasRoom(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
+function hasCapacity(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   const max = context.settings['group.max.size']
   switch (group.state) {
     case GroupStateName.empty:

@@ -25,7 +25,7 @@ export function validateMember(
 }
 
 /** Whether a request has the current generation, or the epoch that the member still uses (see `epochBefore`). */
-export const isPresentGeneration = (group: ClassicGroup, memberId: string, generation: number): boolean =>
+export const isCurrentGeneration = (group: ClassicGroup, memberId: string, generation: number): boolean =>
   generation === group.generation || generation === group.members.get(memberId)?.epochBefore
 
 export function addMember(group: ClassicGroup, member: Member): void {
@@ -44,8 +44,8 @@ export function removeMember(
   { member, cause, reason = null }: { member: Member; cause: RemovalCause; reason?: string | null }
 ): void {
   const { memberId, groupInstanceId } = member
-  answerJoin(context, group, member, joinFailure(ErrorCode.UNKNOWN_MEMBER_ID, ''))
-  answerSync(context, member, syncFailure(ErrorCode.UNKNOWN_MEMBER_ID))
+  respondToJoin(context, group, member, joinFailure(ErrorCode.UNKNOWN_MEMBER_ID, ''))
+  respondToSync(context, member, syncFailure(ErrorCode.UNKNOWN_MEMBER_ID))
   cancelSession(context, member)
   group.members.delete(memberId)
   if (groupInstanceId !== null) group.staticMembers.delete(groupInstanceId)
@@ -96,13 +96,13 @@ export function awaitJoin(
   member: Member,
   requestId: RequestId<JoinGroupResponse>
 ): void {
-  answerJoin(context, group, member, joinFailure(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId))
+  respondToJoin(context, group, member, joinFailure(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId))
   member.awaitingJoin = requestId
   group.awaitingJoinCount++
 }
 
 /** Answers the member's waiting JoinGroup. Returns whether there was one. */
-export function answerJoin(
+export function respondToJoin(
   context: GroupContext,
   group: ClassicGroup,
   member: Member,
@@ -116,12 +116,12 @@ export function answerJoin(
 }
 
 export function awaitSync(context: GroupContext, member: Member, requestId: RequestId<SyncGroupResponse>): void {
-  answerSync(context, member, syncFailure(ErrorCode.REBALANCE_IN_PROGRESS))
+  respondToSync(context, member, syncFailure(ErrorCode.REBALANCE_IN_PROGRESS))
   member.awaitingSync = requestId
 }
 
 /** Answers the member's waiting SyncGroup. Returns whether there was one. */
-export function answerSync(context: GroupContext, member: Member, response: SyncGroupResponse): boolean {
+export function respondToSync(context: GroupContext, member: Member, response: SyncGroupResponse): boolean {
   if (member.awaitingSync === undefined) return false
   context.respond(member.awaitingSync, response)
   member.awaitingSync = undefined

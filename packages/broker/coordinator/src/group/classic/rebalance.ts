@@ -9,14 +9,14 @@ import {
   rebalanceTimeoutOf
 } from './classic-group.ts'
 import { groupMetadataRecord } from './group-record.ts'
-import { answerJoin, answerSync, removeMember } from './members.ts'
+import { respondToJoin, respondToSync, removeMember } from './members.ts'
 import { computeSubscribedTopics, selectProtocol } from './protocols.ts'
 import { joinSuccess, syncFailure, syncSuccess } from './responses.ts'
 import { extendSession } from './session.ts'
 
 const { empty, preparingRebalance, completingRebalance, stable } = GroupStateName
 
-function becomeState(context: GroupContext, group: ClassicGroup, state: ClassicGroup['state']): void {
+function transitionTo(context: GroupContext, group: ClassicGroup, state: ClassicGroup['state']): void {
   group.state = state
   group.stateTimestampMs = context.now.wallMs
 }
@@ -40,7 +40,7 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
     reason
   })
   group.isInitialRebalance = group.state === empty
-  becomeState(context, group, preparingRebalance)
+  transitionTo(context, group, preparingRebalance)
   if (group.isInitialRebalance) startInitialDelay(context, group)
   else if (hasAllMembersJoined(group)) completeJoin(context, group)
   else setJoinTimer(context, group)
@@ -106,7 +106,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): void {
   }
   nextGeneration(context, group)
   if (group.state !== empty) {
-    answerJoined(context, group)
+    respondToJoined(context, group)
     return
   }
   context.emit({ type: 'became-empty', group: group.groupId, generation: group.generation })
@@ -144,7 +144,7 @@ function nextGeneration(context: GroupContext, group: ClassicGroup): void {
   const isEmpty = group.members.size === 0
   group.protocolName = isEmpty ? null : selectProtocol(group)
   group.subscribedTopics = computeSubscribedTopics(group)
-  becomeState(context, group, isEmpty ? empty : completingRebalance)
+  transitionTo(context, group, isEmpty ? empty : completingRebalance)
 }
 
 /** Stores a group without members. Once that is committed, the record is all that is needed. */
@@ -160,7 +160,7 @@ export function forgetStoredGroup({ classicGroups, groupMetadata }: GroupsState,
   if ((groupMetadata.committed(groupId)?.generation ?? 0) === group.generation) classicGroups.delete(groupId)
 }
 
-function answerJoined(context: GroupContext, group: ClassicGroup): void {
+function respondToJoined(context: GroupContext, group: ClassicGroup): void {
   context.emit({
     type: 'generation-formed',
     group: group.groupId,
@@ -170,7 +170,7 @@ function answerJoined(context: GroupContext, group: ClassicGroup): void {
     protocol: group.protocolName ?? ''
   })
   for (const member of group.members.values()) {
-    answerJoin(context, group, member, joinSuccess(group, member))
+    respondToJoin(context, group, member, joinSuccess(group, member))
     extendSession(context, group, member)
     member.isNew = false
     member.epochBefore = undefined
@@ -200,10 +200,10 @@ export function applyAssignment(
   assignments: ReadonlyMap<string, Buffer>
 ): void {
   for (const member of group.members.values()) member.assignment = assignments.get(member.memberId) ?? NO_ASSIGNMENT
-  becomeState(context, group, stable)
+  transitionTo(context, group, stable)
   context.emit({ type: 'assignment-stored', group: group.groupId, generation: group.generation })
   for (const member of group.members.values()) {
-    if (answerSync(context, member, syncSuccess(group, member))) extendSession(context, group, member)
+    if (respondToSync(context, member, syncSuccess(group, member))) extendSession(context, group, member)
   }
 }
 
@@ -211,6 +211,6 @@ export function applyAssignment(
 export function failAssignment(context: GroupContext, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT
-    if (answerSync(context, member, syncFailure(errorCode))) extendSession(context, group, member)
+    if (respondToSync(context, member, syncFailure(errorCode))) extendSession(context, group, member)
   }
 }

@@ -1,10 +1,10 @@
 import { ErrorCode } from '@gregor/protocol'
-import { groupAppendError } from '../answers.ts'
+import { groupAppendError } from '../responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { JoinInput } from '../inputs.ts'
 import { GroupStateName, type ClassicGroup, type Member } from './classic-group.ts'
 import { groupMetadataRecord } from './group-record.ts'
-import { answerJoin, answerSync, emitJoin, emitRemoval } from './members.ts'
+import { respondToJoin, respondToSync, emitJoin, emitRemoval } from './members.ts'
 import { countProtocols, selectProtocol } from './protocols.ts'
 import { maybeCompleteJoin, prepareRebalance } from './rebalance.ts'
 import { joinedMembers, joinFailure, joinSuccess, syncFailure } from './responses.ts'
@@ -77,8 +77,8 @@ function takeOver(
   { replaced, member }: { readonly replaced: Member; readonly member: Member }
 ): void {
   const leads = group.leaderId === replaced.memberId
-  answerJoin(context, group, replaced, joinFailure(ErrorCode.FENCED_INSTANCE_ID, replaced.memberId))
-  answerSync(context, replaced, syncFailure(ErrorCode.FENCED_INSTANCE_ID))
+  respondToJoin(context, group, replaced, joinFailure(ErrorCode.FENCED_INSTANCE_ID, replaced.memberId))
+  respondToSync(context, replaced, syncFailure(ErrorCode.FENCED_INSTANCE_ID))
   cancelSession(context, replaced)
   emitRemoval(context, group, { member: replaced, cause: 'replaced by a new instance', reason: null })
   member.assignment = replaced.assignment
@@ -104,14 +104,14 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
   const member = group?.members.get(replacement.memberId)
   if (group?.state !== GroupStateName.stable || member?.awaitingJoin !== replacement.requestId) return
   if (errorCode !== ErrorCode.NONE) revertTakeOver(context, group, { member, replacement, errorCode })
-  else answerRejoined(context, group, { member, replacement })
+  else respondToRejoined(context, group, { member, replacement })
 }
 
 /**
  * A leader is told to skip the assignment. If its version cannot do that, it gets the old leader's id. Then it acts as
  * a follower and fetches its previous assignment.
  */
-function answerRejoined(
+function respondToRejoined(
   context: GroupContext,
   group: ClassicGroup,
   { member, replacement }: { readonly member: Member; readonly replacement: Replacement }
@@ -120,8 +120,8 @@ function answerRejoined(
   const response = joinSuccess(group, member)
   if (replacement.canSkipAssignment) {
     const members = leads ? joinedMembers(group) : []
-    answerJoin(context, group, member, { ...response, members, skipAssignment: leads })
-  } else answerJoin(context, group, member, { ...response, members: [], leader: replacement.leaderBefore })
+    respondToJoin(context, group, member, { ...response, members, skipAssignment: leads })
+  } else respondToJoin(context, group, member, { ...response, members: [], leader: replacement.leaderBefore })
   member.isNew = false
   extendSession(context, group, member)
 }
@@ -132,7 +132,7 @@ function revertTakeOver(
   options: { readonly member: Member; readonly replacement: Replacement; readonly errorCode: number }
 ): void {
   const { member, replacement, errorCode } = options
-  answerJoin(context, group, member, joinFailure(groupAppendError(errorCode), ''))
+  respondToJoin(context, group, member, joinFailure(groupAppendError(errorCode), ''))
   cancelSession(context, member)
   const restored: Member = { ...member, ...replacement.replaced, isNew: false, sessionTimer: undefined }
   const leads = group.leaderId === member.memberId

@@ -1,12 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { SyncGroupRequest } from '@gregor/protocol/messages/sync-group'
-import { groupAppendError } from '../answers.ts'
+import { groupAppendError } from '../responses.ts'
 import { syncWithConsumerGroup } from '../consumer/classic-members/sync.ts'
 import type { GroupContext } from '../context.ts'
 import type { SyncInput } from '../inputs.ts'
 import { GroupStateName, NO_ASSIGNMENT, type ClassicGroup } from './classic-group.ts'
 import { groupMetadataRecord } from './group-record.ts'
-import { awaitSync, isPresentGeneration, validateMember } from './members.ts'
+import { awaitSync, isCurrentGeneration, validateMember } from './members.ts'
 import { applyAssignment, failAssignment, prepareRebalance } from './rebalance.ts'
 import { syncFailure, syncSuccess } from './responses.ts'
 import { extendSession } from './session.ts'
@@ -37,7 +37,7 @@ export function sync(context: GroupContext, input: SyncInput): void {
 function validateSync(group: ClassicGroup, request: SyncGroupRequest): ErrorCode {
   const member = validateMember(group, request)
   if (member !== ErrorCode.NONE) return member
-  if (!isPresentGeneration(group, request.memberId, request.generationId)) return ErrorCode.ILLEGAL_GENERATION
+  if (!isCurrentGeneration(group, request.memberId, request.generationId)) return ErrorCode.ILLEGAL_GENERATION
   if (contradicts(request.protocolType, group.protocolType) || contradicts(request.protocolName, group.protocolName)) {
     return ErrorCode.INCONSISTENT_GROUP_PROTOCOL
   }

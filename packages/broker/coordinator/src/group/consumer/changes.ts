@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { CommittedAnswer } from '../../runtime/core.ts'
-import { groupAppendError } from '../answers.ts'
+import type { CommittedResponse } from '../../runtime/core.ts'
+import { groupAppendError } from '../responses.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from '../migration/dissolve.ts'
@@ -11,7 +11,7 @@ import { watchMembers } from './sessions.ts'
 interface Change {
   readonly records: readonly GroupRecord[]
   /** Sent when the change is committed. */
-  readonly answers: CommittedAnswer[]
+  readonly answers: CommittedResponse[]
   /**
    * The classic group that this change converts into a consumer group. It is restored if the log refuses the change.
    */
@@ -21,7 +21,7 @@ interface Change {
 /** Appends a change to a group. */
 export function appendChange(context: GroupContext, groupId: string, change: Change): void {
   const { records, answers } = change
-  context.softStateOf(groupId).waitingAnswers = answers
+  context.softStateOf(groupId).pendingResponses = answers
   context.append(records, {
     answers,
     whenComplete: (next, errorCode) => onChangeStored(next, groupId, { change, errorCode })
@@ -32,10 +32,10 @@ export function appendChange(context: GroupContext, groupId: string, change: Cha
  * Sends an answer to a request that changed nothing. It may depend on an earlier change of the group, and then waits
  * until that is committed.
  */
-export function answerWhenCommitted(context: GroupContext, groupId: string, answer: CommittedAnswer): void {
-  const { waitingAnswers } = context.softStateOf(groupId)
-  if (waitingAnswers === undefined) context.send(answer)
-  else waitingAnswers.push(answer)
+export function respondWhenCommitted(context: GroupContext, groupId: string, response: CommittedResponse): void {
+  const { pendingResponses } = context.softStateOf(groupId)
+  if (pendingResponses === undefined) context.send(response)
+  else pendingResponses.push(response)
 }
 
 /** The change is committed, or was refused. */
@@ -45,7 +45,7 @@ function onChangeStored(
   { change: { answers, classic }, errorCode }: { readonly change: Change; readonly errorCode: number }
 ): void {
   const soft = context.softStateOf(groupId)
-  if (soft.waitingAnswers === answers) soft.waitingAnswers = undefined
+  if (soft.pendingResponses === answers) soft.pendingResponses = undefined
   const group = context.state.consumerGroups.get(groupId)
   if (errorCode !== ErrorCode.NONE) {
     // The rollback may have brought back members, which need timers, and undone the last check of the topics.
@@ -57,7 +57,7 @@ function onChangeStored(
       watchMembers(context, group)
     } else if (classic !== undefined) restoreAfterUpgrade(context, classic)
   }
-  if (group === undefined && soft.waitingAnswers === undefined) forgetConsumerGroup(context, groupId)
+  if (group === undefined && soft.pendingResponses === undefined) forgetConsumerGroup(context, groupId)
 }
 
 /** Drops the soft state of a group that no longer exists, or was replaced by a classic one. */

@@ -9,7 +9,7 @@ import type { ConsumerMember } from './records.ts'
 import { chooseAssignor } from './target.ts'
 
 /** authorizedOperations if the client did not ask for it. Otherwise the request handler fills it in. */
-export const OPERATIONS_NOT_ASKED = -(2 ** 31)
+export const OPERATIONS_NOT_REQUESTED = -(2 ** 31)
 
 /** Kafka's numbers for the protocol that a member uses (KIP-1099). */
 const MemberType = { classic: 0, consumer: 1 } as const
@@ -38,7 +38,7 @@ export function describeConsumerGroup(context: GroupContext, { groupId, requestI
       context.settings['group.consumer.assignors']
     ),
     members: members.map(([memberId, member]) => describeMember(context, group, { memberId, member })),
-    authorizedOperations: OPERATIONS_NOT_ASKED
+    authorizedOperations: OPERATIONS_NOT_REQUESTED
   })
 }
 
@@ -56,7 +56,7 @@ export function consumerDescribeFailure(
     assignmentEpoch: 0,
     assignorName: '',
     members: [],
-    authorizedOperations: OPERATIONS_NOT_ASKED
+    authorizedOperations: OPERATIONS_NOT_REQUESTED
   }
 }
 

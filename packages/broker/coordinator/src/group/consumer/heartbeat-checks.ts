@@ -25,7 +25,8 @@ export function checkHeartbeat(
   if (memberId === '' && (memberEpoch !== MemberEpoch.joining || version >= MEMBER_ID_BY_CLIENT_VERSION)) {
     return invalidHeartbeat('the member id is empty')
   }
-  if (memberEpoch < MemberEpoch.leavingTemporarily) return invalidHeartbeat(`${memberEpoch} is not a valid member epoch`)
+  if (memberEpoch < MemberEpoch.leavingTemporarily)
+    return invalidHeartbeat(`${memberEpoch} is not a valid member epoch`)
   if (memberEpoch === MemberEpoch.leavingTemporarily && instanceId === null) {
     return invalidHeartbeat('only a member with an instance id can leave temporarily (member epoch -2)')
   }

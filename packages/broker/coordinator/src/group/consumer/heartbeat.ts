@@ -13,7 +13,7 @@ import { becomeConsumerGroup, convertClassicGroup } from '../migration/upgrade.t
 import type { GroupRecord } from '../records.ts'
 import { advanceMember } from './advance.ts'
 import { assignmentLists, assignmentOf, sameAssignment } from './assignment.ts'
-import { answerWhenCommitted, appendChange } from './changes.ts'
+import { respondWhenCommitted, appendChange } from './changes.ts'
 import { cancelClassicDeadline } from './classic-members/deadlines.ts'
 import { heartbeatIntervalMs } from './config.ts'
 import { ConsumerGroup } from './consumer-group.ts'
@@ -21,7 +21,7 @@ import { checkHeartbeat, MemberEpoch } from './heartbeat-checks.ts'
 import { leaveConsumerGroup } from './leave.ts'
 import { identify } from './members.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
-import { heartbeatAnswer, heartbeatFailure, refusal, type Refusal } from './responses.ts'
+import { heartbeatResponse, heartbeatFailure, refusal, type Refusal } from './responses.ts'
 import { cancelMemberTimers, extendConsumerSession, updateRebalanceTimer } from './sessions.ts'
 import { normalizedNames } from './subscriptions.ts'
 
@@ -31,7 +31,10 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   const { settings } = context
   const problem = settings['group.coordinator.rebalance.protocols'].includes('consumer')
     ? checkHeartbeat(input.request, { version, assignors: settings['group.consumer.assignors'] })
-    : refusal(ErrorCode.UNSUPPORTED_VERSION, 'The consumer group protocol is disabled (group.coordinator.rebalance.protocols)')
+    : refusal(
+        ErrorCode.UNSUPPORTED_VERSION,
+        'The consumer group protocol is disabled (group.coordinator.rebalance.protocols)'
+      )
   if (problem !== undefined) {
     context.respond(requestId, heartbeatFailure(problem))
     return
@@ -52,7 +55,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
 function forgetUncreated({ state }: GroupContext, groupId: string): void {
   const isBorn =
     state.consumerGroups.get(groupId) !== undefined ||
-    state.consumerSoftState.get(groupId)?.waitingAnswers !== undefined
+    state.consumerSoftState.get(groupId)?.pendingResponses !== undefined
   if (!isBorn) state.consumerSoftState.delete(groupId)
 }
 
@@ -93,8 +96,8 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusa
     updateRebalanceTimer(context, groupId, { memberId, rebalanceTimeoutMs: member.rebalanceTimeoutMs, ...current })
   }
   const response = success(context, { request, before: known.current, current })
-  const answer = heartbeatAnswer(input.requestId, response)
-  if (records.length === 0) answerWhenCommitted(context, groupId, answer)
+  const answer = heartbeatResponse(input.requestId, response)
+  if (records.length === 0) respondWhenCommitted(context, groupId, answer)
   else appendChange(context, groupId, { records, answers: [answer], classic })
   return undefined
 }
@@ -175,7 +178,7 @@ function success(
   const subscribes = request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null
   const isFull =
     memberEpoch === MemberEpoch.joining || (rebalanceTimeoutMs !== -1 && subscribes && topicPartitions !== null)
-  const tells = isFull || !sameAssignment(before.assigned, current.assigned)
+  const reports = isFull || !sameAssignment(before.assigned, current.assigned)
   return {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
@@ -183,6 +186,6 @@ function success(
     memberId,
     memberEpoch: current.memberEpoch,
     heartbeatIntervalMs: heartbeatIntervalMs(context, groupId),
-    assignment: tells ? { topicPartitions: assignmentLists(current.assigned) } : null
+    assignment: reports ? { topicPartitions: assignmentLists(current.assigned) } : null
   }
 }

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { CommittedAnswer } from '../../runtime/core.ts'
+import type { CommittedResponse } from '../../runtime/core.ts'
 import type { GroupContext } from '../context.ts'
 import type { RemovalCause } from '../events.ts'
 import type { ConsumerGroupHeartbeatInput } from '../inputs.ts'
@@ -12,7 +12,7 @@ import { emitConsumerRemoval } from './member-events.ts'
 import { membersOf, memberTombstones, regexesOf } from './member-records.ts'
 import { findMember } from './members.ts'
 import { MemberState, type ConsumerRecord } from './records.ts'
-import { heartbeatAnswer, heartbeatFailure, heartbeatLeft, refusal } from './responses.ts'
+import { heartbeatResponse, heartbeatFailure, heartbeatLeft, refusal } from './responses.ts'
 import { cancelMemberTimers } from './sessions.ts'
 import { hashTopics, subscribedTopics } from './subscriptions.ts'
 
@@ -21,8 +21,8 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   const { groupId, memberId, memberEpoch } = request
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) {
-    const answer = refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} does not exist`)
-    context.respond(requestId, heartbeatFailure(answer))
+    const response = refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} does not exist`)
+    context.respond(requestId, heartbeatFailure(response))
     return
   }
   const found = findMember(group, request)
@@ -30,7 +30,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
     context.respond(requestId, heartbeatFailure(found.refusal))
     return
   }
-  const answers: CommittedAnswer[] = [heartbeatAnswer(requestId, heartbeatLeft(memberId, memberEpoch))]
+  const answers: CommittedResponse[] = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
   if (memberEpoch === MemberEpoch.leavingTemporarily) leaveTemporarily(context, group, { memberId, answers })
   else fenceMember(context, group, { memberId, cause: 'left', answers })
 }
@@ -39,7 +39,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
 function leaveTemporarily(
   context: GroupContext,
   group: ConsumerGroup,
-  { memberId, answers }: { readonly memberId: string; readonly answers: CommittedAnswer[] }
+  { memberId, answers }: { readonly memberId: string; readonly answers: CommittedResponse[] }
 ): void {
   const value = {
     ...group.currentOf(memberId),
@@ -60,7 +60,7 @@ export function fenceMember(
     readonly memberId: string
     readonly cause: RemovalCause
     readonly reason?: string | null
-    readonly answers?: CommittedAnswer[]
+    readonly answers?: CommittedResponse[]
   }
 ): void {
   fenceMembers(context, group, { ...options, memberIds: [options.memberId] })
@@ -78,7 +78,7 @@ export function fenceMembers(
     readonly memberIds: readonly string[]
     readonly cause: RemovalCause
     readonly reason?: string | null
-    readonly answers?: CommittedAnswer[]
+    readonly answers?: CommittedResponse[]
   }
 ): void {
   const { groupId } = group

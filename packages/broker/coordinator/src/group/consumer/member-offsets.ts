@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { GroupContext } from '../context.ts'
-import { isPresentEpoch } from './classic-members/members.ts'
+import { isCurrentEpoch } from './classic-members/members.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 
 /** From this version on, OffsetCommit supports member epochs. */
@@ -23,7 +23,7 @@ export function checkCommitOfMember(
   const member = group.members.get(memberId)
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
   if (member.classicMemberMetadata !== null) {
-    return isPresentEpoch(context, group, memberId, memberEpoch) ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION
+    return isCurrentEpoch(context, group, memberId, memberEpoch) ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION
   }
   if (version < MEMBER_EPOCH_VERSION) return ErrorCode.UNSUPPORTED_VERSION
   return memberEpoch === group.currentOf(memberId).memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH

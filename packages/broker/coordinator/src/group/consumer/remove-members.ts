@@ -1,10 +1,10 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { LeaveGroupResponse, MemberIdentity } from '@gregor/protocol/messages/leave-group'
-import { groupAnswer } from '../answers.ts'
+import { groupResponse } from '../responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { RemovalCause } from '../events.ts'
 import type { LeaveInput } from '../inputs.ts'
-import { answerWhenCommitted } from './changes.ts'
+import { respondWhenCommitted } from './changes.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { fenceMembers } from './leave.ts'
 
@@ -22,9 +22,9 @@ export function removeFromConsumerGroup(context: GroupContext, group: ConsumerGr
     return { memberId, groupInstanceId, errorCode }
   })
   const response: LeaveGroupResponse = { throttleTimeMs: 0, errorCode: ErrorCode.NONE, members }
-  const answer = groupAnswer(input.requestId, response, (errorCode) => ({ ...response, errorCode, members: [] }))
+  const answer = groupResponse(input.requestId, response, (errorCode) => ({ ...response, errorCode, members: [] }))
   if (removed.size === 0) {
-    answerWhenCommitted(context, group.groupId, answer)
+    respondWhenCommitted(context, group.groupId, answer)
     return
   }
   const reason = input.members.find(({ reason }) => reason !== null)?.reason ?? null

@@ -1,7 +1,7 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ConsumerGroupHeartbeatResponse } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import type { CommittedAnswer, RequestId } from '../../runtime/core.ts'
-import { groupAnswer } from '../answers.ts'
+import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
+import { groupResponse } from '../responses.ts'
 
 /** Why a request is refused. The message says what the client can do. */
 export interface Refusal {
@@ -31,7 +31,7 @@ export function heartbeatLeft(memberId: string, memberEpoch: number): ConsumerGr
   return { ...heartbeatFailure({ errorCode: ErrorCode.NONE, errorMessage: null }), memberId, memberEpoch }
 }
 
-export const heartbeatAnswer = (
+export const heartbeatResponse = (
   requestId: RequestId<ConsumerGroupHeartbeatResponse>,
   response: ConsumerGroupHeartbeatResponse
-): CommittedAnswer => groupAnswer(requestId, response, (errorCode) => heartbeatFailure(refusalOf(errorCode)))
+): CommittedResponse => groupResponse(requestId, response, (errorCode) => heartbeatFailure(refusalOf(errorCode)))

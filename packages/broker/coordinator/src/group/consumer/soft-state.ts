@@ -1,4 +1,4 @@
-import type { CommittedAnswer } from '../../runtime/core.ts'
+import type { CommittedResponse } from '../../runtime/core.ts'
 import { MemberSessions } from '../member-sessions.ts'
 
 export interface ConsumerSessionTimer {
@@ -32,7 +32,7 @@ export interface ConsumerSoftState {
    * Answers that wait for the newest change of the group; undefined if all changes are committed. Later answers that
    * depend on this change are added.
    */
-  waitingAnswers: CommittedAnswer[] | undefined
+  pendingResponses: CommittedResponse[] | undefined
 }
 
 export function createConsumerSoftState(groupId: string): ConsumerSoftState {
@@ -42,6 +42,6 @@ export function createConsumerSoftState(groupId: string): ConsumerSoftState {
     classicDeadlines: new Map(),
     topicChangesSeen: -1,
     changedTopics: undefined,
-    waitingAnswers: undefined
+    pendingResponses: undefined
   }
 }

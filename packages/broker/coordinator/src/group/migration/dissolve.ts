@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { answerJoin, answerSync, emitRemoval } from '../classic/members.ts'
+import { respondToJoin, respondToSync, emitRemoval } from '../classic/members.ts'
 import { joinFailure, syncFailure } from '../classic/responses.ts'
 import { cancelSession } from '../classic/session.ts'
 import type { GroupContext } from '../context.ts'
@@ -14,8 +14,8 @@ export function dissolveClassicGroup(context: GroupContext, groupId: string): vo
   const consumerGroup = context.state.consumerGroups.get(groupId)
   const code = ErrorCode.COORDINATOR_NOT_AVAILABLE
   for (const member of classic.members.values()) {
-    answerJoin(context, classic, member, joinFailure(code, member.memberId))
-    answerSync(context, member, syncFailure(code))
+    respondToJoin(context, classic, member, joinFailure(code, member.memberId))
+    respondToSync(context, member, syncFailure(code))
     cancelSession(context, member)
     if (consumerGroup?.members.has(member.memberId) === true) continue
     emitRemoval(context, classic, { member, cause: 'the group could not be stored', reason: null })

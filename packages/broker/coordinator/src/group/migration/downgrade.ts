@@ -1,4 +1,4 @@
-import type { CommittedAnswer } from '../../runtime/core.ts'
+import type { CommittedResponse } from '../../runtime/core.ts'
 import {
   createClassicGroup,
   createMember,
@@ -8,7 +8,7 @@ import {
   type ClassicGroup,
   type Member
 } from '../classic/classic-group.ts'
-import { unledGroupRecord } from '../classic/group-record.ts'
+import { leaderlessGroupRecord } from '../classic/group-record.ts'
 import { addMember } from '../classic/members.ts'
 import { computeSubscribedTopics, selectProtocol } from '../classic/protocols.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
@@ -40,13 +40,13 @@ export function shouldDowngrade({ settings }: GroupContext, remaining: Members):
 export function downgradeGroup(
   context: GroupContext,
   group: ConsumerGroup,
-  { remaining, answers }: { readonly remaining: Members; readonly answers: CommittedAnswer[] }
+  { remaining, answers }: { readonly remaining: Members; readonly answers: CommittedResponse[] }
 ): void {
   const { groupId } = group
   const classic = classicGroupOf(context, group, remaining)
   const tombstones = Array.from(group.members.keys()).flatMap((memberId) => memberTombstones(groupId, memberId))
   for (const memberId of group.members.keys()) cancelMemberTimers(context, groupId, memberId)
-  const records = [...tombstones, ...groupTombstones(group), unledGroupRecord(classic)]
+  const records = [...tombstones, ...groupTombstones(group), leaderlessGroupRecord(classic)]
   appendChange(context, groupId, { records, answers })
   context.state.classicGroups.set(groupId, classic)
   for (const member of classic.members.values()) extendSession(context, classic, member)

@@ -6,7 +6,7 @@ import {
   type ClassicGroup,
   type Member
 } from '../classic/classic-group.ts'
-import { answerJoin, answerSync } from '../classic/members.ts'
+import { respondToJoin, respondToSync } from '../classic/members.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
 import { joinFailure, syncFailure } from '../classic/responses.ts'
 import { cancelSession, extendSession } from '../classic/session.ts'
@@ -132,8 +132,8 @@ export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup
   const { groupId, members, generation } = classic
   for (const member of members.values()) {
     const { memberId, sessionTimeoutMs } = member
-    answerJoin(context, classic, member, joinFailure(ErrorCode.REBALANCE_IN_PROGRESS, memberId))
-    answerSync(context, member, syncFailure(ErrorCode.REBALANCE_IN_PROGRESS))
+    respondToJoin(context, classic, member, joinFailure(ErrorCode.REBALANCE_IN_PROGRESS, memberId))
+    respondToSync(context, member, syncFailure(ErrorCode.REBALANCE_IN_PROGRESS))
     cancelSession(context, member)
     extendConsumerSession(context, groupId, memberId, sessionTimeoutMs)
   }

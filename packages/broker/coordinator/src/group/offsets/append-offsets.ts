@@ -1,7 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { OffsetCommitRequest, OffsetCommitResponse } from '@gregor/protocol/messages/offset-commit'
-import { committedAnswer, type RecordsTransaction, type RequestId } from '../../runtime/core.ts'
-import { offsetAppendError } from '../answers.ts'
+import { committedResponse, type RecordsTransaction, type RequestId } from '../../runtime/core.ts'
+import { offsetAppendError } from '../responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupRecord } from '../records.ts'
 
@@ -24,7 +24,7 @@ export function appendOffsets(context: GroupContext, commit: OffsetsToCommit): v
     return
   }
   const failure = (errorCode: number): OffsetCommitResponse => withError(response, offsetAppendError(errorCode))
-  context.append(records, { answers: [committedAnswer(requestId, response, failure)] }, transaction)
+  context.append(records, { answers: [committedResponse(requestId, response, failure)] }, transaction)
 }
 
 function offsetRecords(

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { OffsetCommitRequest } from '@gregor/protocol/messages/offset-commit'
 import { GroupStateName } from '../classic/classic-group.ts'
-import { isPresentGeneration, validateMember } from '../classic/members.ts'
+import { isCurrentGeneration, validateMember } from '../classic/members.ts'
 import { extendSession } from '../classic/session.ts'
 import { checkCommitOfMember } from '../consumer/member-offsets.ts'
 import { extendConsumerSession } from '../consumer/sessions.ts'
@@ -46,7 +46,7 @@ function validateCommit(context: GroupContext, request: OffsetCommitRequest, ver
   if (generation < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.UNKNOWN_MEMBER_ID
   const refusal = validateMember(group, request)
   if (refusal !== ErrorCode.NONE) return refusal
-  if (!isPresentGeneration(group, memberId, generation)) return ErrorCode.ILLEGAL_GENERATION
+  if (!isCurrentGeneration(group, memberId, generation)) return ErrorCode.ILLEGAL_GENERATION
   return group.state === GroupStateName.completingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }
 

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { OffsetDeleteResponse } from '@gregor/protocol/messages/offset-delete'
-import { groupAnswer } from '../answers.ts'
+import { groupResponse } from '../responses.ts'
 import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from '../classic/classic-group.ts'
 import { isSubscribedTo } from '../classic/protocols.ts'
 import { topicsOfGroup } from '../consumer/member-records.ts'
@@ -22,7 +22,7 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
   const topics = request.topics.map(({ name, partitions }) => {
     const subscribed = isSubscribed(name)
     const partitionCount = context.cluster.topics.byName(name)?.partitionCount ?? 0
-    const answered = partitions.map(({ partitionIndex }) => {
+    const responded = partitions.map(({ partitionIndex }) => {
       const key = { group: groupId, topic: name, partition: partitionIndex }
       const isThere = context.state.offsets.get(key) !== undefined || context.state.pendingOffsets.has(key)
       const exists = partitionIndex >= 0 && partitionIndex < partitionCount
@@ -31,7 +31,7 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
       if (isThere) records.push({ type: 'offset', key, value: null })
       return { partitionIndex, errorCode: ErrorCode.NONE }
     })
-    return { name, partitions: answered }
+    return { name, partitions: responded }
   })
   const response = { errorCode: ErrorCode.NONE, throttleTimeMs: 0, topics }
   if (records.length === 0) {
@@ -39,7 +39,7 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
     return
   }
   context.append(records, {
-    answers: [groupAnswer(requestId, response, offsetDeleteFailure)],
+    answers: [groupResponse(requestId, response, offsetDeleteFailure)],
     whenComplete({ state }, errorCode) {
       if (errorCode === ErrorCode.NONE) state.offsets.prune(groupId)
     }

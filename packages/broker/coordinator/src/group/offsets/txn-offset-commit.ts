@@ -1,7 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { TxnOffsetCommitRequest } from '@gregor/protocol/messages/txn-offset-commit'
 import { GroupStateName } from '../classic/classic-group.ts'
-import { isPresentGeneration, validateMember } from '../classic/members.ts'
+import { isCurrentGeneration, validateMember } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import type { TxnOffsetCommitInput } from '../inputs.ts'
@@ -42,5 +42,5 @@ function validate(context: GroupContext, request: TxnOffsetCommitRequest): Error
   }
   const refusal = validateMember(group, { memberId, groupInstanceId })
   if (refusal !== ErrorCode.NONE) return refusal
-  return isPresentGeneration(group, memberId, generation) ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION
+  return isCurrentGeneration(group, memberId, generation) ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION
 }

@@ -8,10 +8,10 @@ import {
   initializationOf,
   type PartitionStart,
   recordsAfterInitialization,
-  UNCHOSEN_OFFSET
+  UNINITIALIZED_OFFSET
 } from './initialize-states.ts'
 import type { AlterOffsetsInput } from './inputs.ts'
-import { offsetsAnswer, offsetsFailure, SUCCESS } from './offsets-responses.ts'
+import { offsetsResponse, offsetsFailure, SUCCESS } from './offsets-responses.ts'
 import { openEmptyShareGroup } from './open-group.ts'
 import type { CallOutcome } from './state-calls.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
@@ -40,7 +40,7 @@ export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInpu
     finish(next, current, outcomes) {
       const count = outcomes.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length
       if (count > 0) next.emit({ type: 'offsets-set', group: groupId, count })
-      const answers = [offsetsAnswer(requestId, responseOf(topics, outcomes))]
+      const answers = [offsetsResponse(requestId, responseOf(topics, outcomes))]
       appendShareChange(next, groupId, recordsAfterInitialization(next, current, { calls, outcomes }), { answers })
     }
   })
@@ -52,10 +52,10 @@ function plan(
 ): { readonly topics: readonly PlannedTopic[]; readonly starts: readonly PartitionStart[] } {
   const starts: PartitionStart[] = []
   const indexes = new Map<string, number>()
-  const topics = request.topics.map(({ topicName, partitions: asked }) => {
+  const topics = request.topics.map(({ topicName, partitions: requested }) => {
     const topic = cluster.topics.byName(topicName)
     const topicId = topic?.id ?? ZERO_TOPIC_ID
-    const partitions = asked.map(({ partitionIndex: partition, startOffset }) => {
+    const partitions = requested.map(({ partitionIndex: partition, startOffset }) => {
       const name = `${topicName}-${partition}`
       if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
         return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
@@ -63,7 +63,7 @@ function plan(
       // If the request names a partition twice, the last offset counts.
       const start = indexes.get(name) ?? starts.length
       indexes.set(name, start)
-      starts[start] = { topicId, partition, startOffset: Math.max(startOffset, UNCHOSEN_OFFSET) }
+      starts[start] = { topicId, partition, startOffset: Math.max(startOffset, UNINITIALIZED_OFFSET) }
       return { partition, start }
     })
     return { topicName, topicId, partitions }

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { groupAppendError } from '../answers.ts'
+import { groupAppendError } from '../responses.ts'
 import type { GroupCompletion, GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from '../migration/dissolve.ts'
 import { shareConfigOf } from './config.ts'

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { groupAnswer } from '../answers.ts'
+import { groupResponse } from '../responses.ts'
 import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { DeleteGroupInput } from '../inputs.ts'
@@ -44,7 +44,7 @@ export function shareGroupTombstones(groupId: string): ShareRecord[] {
 
 function appendTombstones(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
   appendShareChange(context, groupId, shareGroupTombstones(groupId), {
-    answers: [groupAnswer(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...refusalOf(errorCode) }))],
+    answers: [groupResponse(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...refusalOf(errorCode) }))],
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) next.emit({ type: 'group-deleted', group: groupId, cause: 'request' })
     }

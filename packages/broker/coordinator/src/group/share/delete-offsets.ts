@@ -6,7 +6,7 @@ import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import { deletionFailures, deletionOf, recordsAfterDeletion } from './delete-states.ts'
 import type { DeleteOffsetsInput } from './inputs.ts'
-import { offsetsAnswer, offsetsFailure, SUCCESS } from './offsets-responses.ts'
+import { offsetsResponse, offsetsFailure, SUCCESS } from './offsets-responses.ts'
 import { openEmptyShareGroup } from './open-group.ts'
 import type { ShareGroup } from './share-group.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
@@ -32,7 +32,7 @@ export function deleteShareOffsets(context: GroupContext, input: DeleteOffsetsIn
       const count = deletion.calls.filter(({ topicId }) => !failures.has(topicId)).length
       if (count > 0) next.emit({ type: 'offsets-removed', group: groupId, count, cause: 'request' })
       const responses = topics.map((topic) => ({ ...topic, ...failures.get(topic.topicId) }))
-      const answers = [offsetsAnswer(requestId, { throttleTimeMs: 0, ...SUCCESS, responses })]
+      const answers = [offsetsResponse(requestId, { throttleTimeMs: 0, ...SUCCESS, responses })]
       appendShareChange(next, groupId, recordsAfterDeletion(next, current, { ...deletion, outcomes }), { answers })
     }
   })
@@ -48,7 +48,9 @@ function checkTopics(
     const topicId = cluster.topics.byName(topicName)?.id ?? ZERO_TOPIC_ID
     if (known.has(topicId)) return { topicName, topicId, ...SUCCESS }
     const message =
-      topicId === ZERO_TOPIC_ID ? `Topic ${topicName} does not exist` : `Group ${groupId} has no offsets in ${topicName}`
+      topicId === ZERO_TOPIC_ID
+        ? `Topic ${topicName} does not exist`
+        : `Group ${groupId} has no offsets in ${topicName}`
     return { topicName, topicId: ZERO_TOPIC_ID, ...refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
   })
 }

@@ -1,6 +1,6 @@
 import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
 import { namedLists, NO_PARTITIONS } from '../consumer/assignment.ts'
-import { consumerDescribeFailure, OPERATIONS_NOT_ASKED } from '../consumer/describe.ts'
+import { consumerDescribeFailure, OPERATIONS_NOT_REQUESTED } from '../consumer/describe.ts'
 import type { Refusal } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import { assignorOf, shareConfigOf } from './config.ts'
@@ -30,7 +30,7 @@ export function describeShareGroup(context: GroupContext, { groupId, requestId }
     assignmentEpoch: targetEpoch,
     assignorName: assignorOf(shareConfigOf(context, groupId)),
     members,
-    authorizedOperations: OPERATIONS_NOT_ASKED
+    authorizedOperations: OPERATIONS_NOT_REQUESTED
   })
 }
 

@@ -1,6 +1,6 @@
 import type { GroupContext } from '../context.ts'
 import { alterShareOffsets } from './alter-offsets.ts'
-import { sendHeldAnswer } from './answer-member.ts'
+import { sendHeldResponse } from './respond-to-member.ts'
 import { deleteShareOffsets } from './delete-offsets.ts'
 import { describeShareGroup, listSharePartitions } from './describe.ts'
 import { shareHeartbeat } from './heartbeat.ts'
@@ -14,7 +14,7 @@ export function dispatchShare(context: GroupContext, input: ShareInput): void {
     case 'share-heartbeat':
       return shareHeartbeat(context, input)
     case 'share-answer-timer':
-      return sendHeldAnswer(context, input)
+      return sendHeldResponse(context, input)
     case 'share-session-timer':
       return onShareSessionTimer(context, input.groupId, input.memberId)
     case 'share-describe':

@@ -15,7 +15,8 @@ export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): Refusa
     return invalidHeartbeat(`the member id must have 1 to ${MEMBER_ID_LENGTH_MAX} characters: use a random uuid`)
   }
   if (rackId === '') return invalidHeartbeat('the rack id is empty: omit it or set a value')
-  if (memberEpoch < MemberEpoch.leaving) return invalidHeartbeat(`${memberEpoch} is not a valid member epoch in a share group`)
+  if (memberEpoch < MemberEpoch.leaving)
+    return invalidHeartbeat(`${memberEpoch} is not a valid member epoch in a share group`)
   if (memberEpoch === MemberEpoch.joining && (subscribedTopicNames ?? []).length === 0) {
     return invalidHeartbeat('a joining member must provide the names of the topics to subscribe to')
   }

@@ -1,8 +1,8 @@
 import { MemberEpoch } from '../consumer/heartbeat-checks.ts'
-import { heartbeatAnswer, heartbeatFailure, heartbeatLeft, type Refusal } from '../consumer/responses.ts'
+import { heartbeatResponse, heartbeatFailure, heartbeatLeft, type Refusal } from '../consumer/responses.ts'
 import { normalizedNames, sameNames } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
-import { answerMember, holdAnswer, lacksStates } from './answer-member.ts'
+import { respondToMember, holdResponse, isMissingStates } from './respond-to-member.ts'
 import { appendShareChange, planUpkeep } from './changes.ts'
 import { shareConfigOf } from './config.ts'
 import { nextEpoch, type NextEpoch } from './epochs.ts'
@@ -27,7 +27,7 @@ export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput
   const problem = checkShareMember(group, request, context.settings['group.share.max.size'])
   if (problem !== undefined) return refuse(problem)
   if (memberEpoch !== MemberEpoch.leaving) return stay(context, group, input)
-  const answers = [heartbeatAnswer(requestId, heartbeatLeft(memberId, memberEpoch))]
+  const answers = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
   removeShareMember(context, group, { memberId, cause: 'left', answers })
 }
 
@@ -37,13 +37,13 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   soft.sessions.extend(context, memberId, shareConfigOf(context, groupId)['share.session.timeout.ms'])
   const member = updatedMember(group.members.get(memberId), input)
   const next = admit(context, group, { memberId, value: member })
-  const isWaiting = lacksStates(context, group, member)
+  const isWaiting = isMissingStates(context, group, member)
   if (isWaiting) planUpkeep(context, groupId)
   // The states take a moment to make. A member that is told to come back would lose a heartbeat interval.
   if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
-    holdAnswer(context, input)
+    holdResponse(context, input)
     if (next !== undefined) appendShareChange(context, groupId, next.records)
-  } else answerMember(context, group, input, { member, next })
+  } else respondToMember(context, group, input, { member, next })
 }
 
 /** The next epoch, if the member is new or has changed. */

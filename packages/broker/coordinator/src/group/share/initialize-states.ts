@@ -5,10 +5,10 @@ import { nextEpoch } from './epochs.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 import type { CallOutcome, StateCall } from './state-calls.ts'
-import { markInitialized, meetTopics, namesOf, partitionsOfTopics } from './state-partitions.ts'
+import { markInitialized, addNewTopics, namesOf, partitionsOfTopics } from './state-partitions.ts'
 
 /** The start offset with which the partition's leader chooses one, by share.auto.offset.reset. */
-export const UNCHOSEN_OFFSET = -1
+export const UNINITIALIZED_OFFSET = -1
 
 export interface PartitionStart {
   readonly topicId: string
@@ -27,7 +27,7 @@ export function initializationOf(
 ): { readonly records: readonly ShareRecord[]; readonly calls: readonly StateCall[] } {
   const { topics } = context.cluster
   const names = namesOf(topics, new Set(starts.map(({ topicId }) => topicId)))
-  const states = meetTopics(group.states, partitionsOfTopics(topics, names))
+  const states = addNewTopics(group.states, partitionsOfTopics(topics, names))
   const { epoch: stateEpoch, records } = nextEpoch(context, group, { states })
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }

@@ -27,7 +27,7 @@ export interface ShareHeartbeatInput extends ShareHeartbeat {
 }
 
 /** The time to answer a heartbeat that was held back. */
-export interface HeldAnswerInput extends ShareHeartbeat {
+export interface HeldResponseInput extends ShareHeartbeat {
   readonly type: 'share-answer-timer'
 }
 
@@ -66,7 +66,7 @@ export interface TaskDoneInput {
 
 export type ShareInput =
   | ShareHeartbeatInput
-  | HeldAnswerInput
+  | HeldResponseInput
   | ShareDescribeInput
   | SharePartitionsInput
   | AlterOffsetsInput

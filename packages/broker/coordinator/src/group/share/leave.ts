@@ -1,4 +1,4 @@
-import type { CommittedAnswer } from '../../runtime/core.ts'
+import type { CommittedResponse } from '../../runtime/core.ts'
 import type { GroupContext } from '../context.ts'
 import type { RemovalCause } from '../events.ts'
 import { appendShareChange } from './changes.ts'
@@ -8,7 +8,7 @@ import type { ShareGroup } from './share-group.ts'
 interface Removal {
   readonly memberId: string
   readonly cause: RemovalCause
-  readonly answers?: readonly CommittedAnswer[]
+  readonly answers?: readonly CommittedResponse[]
 }
 
 /** Removes a member. The others get its partitions with their next heartbeats. */

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { CommittedAnswer, RequestId } from '../../runtime/core.ts'
-import { groupAnswer } from '../answers.ts'
+import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
+import { groupResponse } from '../responses.ts'
 import { type Refusal, refusalOf } from '../consumer/responses.ts'
 
 export const SUCCESS: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null }
@@ -17,7 +17,7 @@ export const offsetsFailure = (refusal: Refusal): OffsetsResponse<never> => ({
   responses: []
 })
 
-export const offsetsAnswer = <Topic>(
+export const offsetsResponse = <Topic>(
   requestId: RequestId<OffsetsResponse<Topic>>,
   response: OffsetsResponse<Topic>
-): CommittedAnswer => groupAnswer(requestId, response, (errorCode) => offsetsFailure(refusalOf(errorCode)))
+): CommittedResponse => groupResponse(requestId, response, (errorCode) => offsetsFailure(refusalOf(errorCode)))

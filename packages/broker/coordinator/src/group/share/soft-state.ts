@@ -3,7 +3,7 @@ import type { GroupOutput } from '../events.ts'
 import type { GroupInput } from '../inputs.ts'
 import { MemberSessions } from '../member-sessions.ts'
 import type { GroupRecord } from '../records.ts'
-import type { HeldAnswerInput } from './inputs.ts'
+import type { HeldResponseInput } from './inputs.ts'
 import type { CallOutcome, StateTask } from './state-calls.ts'
 
 export interface RunningJob {
@@ -21,7 +21,7 @@ export interface RunningJob {
 export interface ShareSoftState {
   readonly sessions: MemberSessions<GroupInput>
   /** Heartbeats whose answers wait for the states of their partitions, by member id. */
-  readonly held: Map<string, { readonly timer: number; readonly input: HeldAnswerInput }>
+  readonly held: Map<string, { readonly timer: number; readonly input: HeldResponseInput }>
   /** The one change to the group's states that is under way. */
   job: RunningJob | undefined
   /** Requests that wait for the end of the job. */

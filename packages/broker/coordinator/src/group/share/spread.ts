@@ -9,7 +9,7 @@ export function spread(before: readonly (readonly number[])[], binCount: number)
   /** How many more bins get an item beyond `least`. */
   let extras = before.length % binCount
   const isShort = (bin: number): boolean => sizes[bin]! < least
-  const hasRoom = (bin: number): boolean => isShort(bin) || (sizes[bin] === least && extras > 0)
+  const hasCapacity = (bin: number): boolean => isShort(bin) || (sizes[bin] === least && extras > 0)
   const place = (choose: (item: number) => number | undefined): void => {
     for (const item of bins.keys()) {
       const bin = bins[item] === undefined ? choose(item) : undefined
@@ -19,12 +19,12 @@ export function spread(before: readonly (readonly number[])[], binCount: number)
     }
   }
   place((item) => before[item]!.find(isShort))
-  place((item) => before[item]!.find(hasRoom))
+  place((item) => before[item]!.find(hasCapacity))
   // The rest is dealt in turn, so that a member gets partitions of several topics and brokers.
   const open = [...sizes.keys()]
   let turn = 0
   place(() => {
-    while (!hasRoom(open[turn]!)) turn++
+    while (!hasCapacity(open[turn]!)) turn++
     open.push(open[turn]!)
     return open[turn++]
   })

@@ -1,5 +1,5 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
-import { groupAppendError } from '../answers.ts'
+import { groupAppendError } from '../responses.ts'
 import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupInput } from '../inputs.ts'
@@ -96,7 +96,10 @@ export function waitForJob(
   const soft = context.state.shareSoftState.get(groupId)
   if (soft?.job === undefined) return false
   if (soft.waiting.length < WAITING_MAX) soft.waiting.push(input)
-  else refuse(refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests are pending for group ${groupId}: try again`))
+  else
+    refuse(
+      refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests are pending for group ${groupId}: try again`)
+    )
   return true
 }
 

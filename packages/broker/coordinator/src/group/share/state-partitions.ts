@@ -34,7 +34,7 @@ export const knowsTopic = ({ initializing, initialized }: StatePartitions, topic
  * Notes all partitions of the topics that are new to the group. Partitions that a topic gets later are never noted as
  * initializing, which tells them apart even after a change of the coordinator.
  */
-export function meetTopics(states: StatePartitions, topics: Assignment): StatePartitions {
+export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))
   return {
     initializing: union(states.initializing, met),

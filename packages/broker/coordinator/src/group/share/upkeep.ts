@@ -3,7 +3,7 @@ import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import { deletionOf, recordsAfterDeletion } from './delete-states.ts'
 import { nextEpoch } from './epochs.ts'
-import { initializationOf, recordsAfterInitialization, UNCHOSEN_OFFSET } from './initialize-states.ts'
+import { initializationOf, recordsAfterInitialization, UNINITIALIZED_OFFSET } from './initialize-states.ts'
 import type { ShareGroup } from './share-group.ts'
 import { startJob } from './state-jobs.ts'
 import { knowsTopic, partitionsOfTopics, topicsWithState } from './state-partitions.ts'
@@ -12,14 +12,14 @@ export function onUpkeepTimer(context: GroupContext, groupId: string): void {
   const soft = context.state.shareSoftState.get(groupId)
   if (soft !== undefined) soft.upkeepTimer = undefined
   const group = context.state.shareGroups.get(groupId)
-  if (group !== undefined) keepUp(context, group)
+  if (group !== undefined) runUpkeep(context, group)
 }
 
 /**
  * Takes the next step that the group's states need. It follows from the records alone, so a new coordinator goes on where
  * the last one stopped.
  */
-export function keepUp(context: GroupContext, group: ShareGroup): void {
+export function runUpkeep(context: GroupContext, group: ShareGroup): void {
   const { groupId, states } = group
   const { topics } = context.cluster
   const soft = context.shareSoftStateOf(groupId)
@@ -50,7 +50,7 @@ function initialize(context: GroupContext, group: ShareGroup, missing: Assignmen
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))
   const at = (startOffset: number, partitions: Assignment) =>
     Array.from(partitionsIn(partitions), ([topicId, partition]) => ({ topicId, partition, startOffset }))
-  const starts = [...at(0, added), ...at(UNCHOSEN_OFFSET, subtract(missing, added))]
+  const starts = [...at(0, added), ...at(UNINITIALIZED_OFFSET, subtract(missing, added))]
   const { records, calls } = initializationOf(context, group, starts)
   startJob(context, group.groupId, {
     records,

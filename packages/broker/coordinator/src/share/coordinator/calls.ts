@@ -27,7 +27,7 @@ type Refusal = ReturnType<typeof withoutState>
 
 const success: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const unknownPartition = withoutState(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic has no such partition')
-const neverMade = withoutState(ErrorCode.INVALID_REQUEST, 'The share group has no state for this partition')
+const notInitialized = withoutState(ErrorCode.INVALID_REQUEST, 'The share group has no state for this partition')
 const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the share partition was reinitialized')
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
@@ -117,7 +117,7 @@ export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf
 
 /** Reading or writing state that was never made must fail, and not begin at offset 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
-  shard.partitionExists(key) ? neverMade : unknownPartition
+  shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
  * A leader writes only to the state that it has read. A group that was deleted and made again counts its epochs from the

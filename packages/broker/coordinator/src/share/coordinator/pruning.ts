@@ -25,7 +25,7 @@ export function beginPruning(context: ShareContext, { requestId, highWatermark }
   return [...tombstones, nextStep({ requestId, mark, names: [...shard.states.keys()] })]
 }
 
-export function pruneOn({ shard, now }: ShareContext, pruning: Pruning): ShareEffect[] {
+export function continuePruning({ shard, now }: ShareContext, pruning: Pruning): ShareEffect[] {
   const { names, mark } = pruning
   const records: ShareStateRecord[] = []
   for (let weight = 0; weight < STEP_WEIGHT && names.length > 0;) {

@@ -1,7 +1,7 @@
 // Moves the state of a share partition from the partition in which Kafka left it to its own partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED } from '../../relocation/inputs.ts'
-import { committedAnswer, type CommittedAnswer } from '../../runtime/core.ts'
+import { committedResponse, type CommittedResponse } from '../../runtime/core.ts'
 import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf } from './stored-state.ts'
@@ -19,7 +19,7 @@ export function adoptState({ shard }: ShareContext, { requestId, misplaced }: In
   const { key } = misplaced
   const snapshot = misplaced.records[0]!
   if (!states.has(key) && deletedStates?.has(key) !== true && shard.partitionExists(snapshot.key)) {
-    const answer = committedAnswer<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
+    const answer = committedResponse<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
     return [append(shard, snapshot, answer)]
   }
   const isComplete = states.committed(key) !== undefined || deletedStates?.committed(key) === true
@@ -30,11 +30,11 @@ export function adoptState({ shard }: ShareContext, { requestId, misplaced }: In
 export function releaseState({ shard }: ShareContext, { requestId, key }: InputOf<'release'>): ShareEffect[] {
   const state = shard.states.committed(key)
   if (state === undefined) return [{ type: 'respond', request: requestId, response: ErrorCode.NONE }]
-  const answer = committedAnswer(requestId, ErrorCode.NONE, (errorCode) => errorCode)
+  const answer = committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)
   return [append(shard, { type: 'tombstone', key: state.origin.key }, answer)]
 }
 
-function append(shard: ShareShard, record: ShareStateRecord, answer: CommittedAnswer): ShareEffect {
+function append(shard: ShareShard, record: ShareStateRecord, answer: CommittedResponse): ShareEffect {
   shard.hasObsolete = true
   return { type: 'append', records: [record], completion: { answers: [answer] } }
 }

@@ -6,7 +6,7 @@ import { VersionedMap } from '../../runtime/versioned-map.ts'
 import { shareKeyName } from '../share-key.ts'
 import { deleteState, initialize, read, readSummary, write } from './calls.ts'
 import type { ShareCoreOptions, ShareEffect, ShareInput, ShareShard } from './context.ts'
-import { beginPruning, pruneOn, removeOrphans } from './pruning.ts'
+import { beginPruning, continuePruning, removeOrphans } from './pruning.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 import { adoptState, listMisplacedStates, releaseState } from './relocate.ts'
 import { fromSnapshot, withUpdate } from './stored-state.ts'
@@ -72,7 +72,7 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
       case 'prune':
         return beginPruning(context, input)
       case 'prune-on':
-        return pruneOn(context, input.pruning)
+        return continuePruning(context, input.pruning)
       case 'list-misplaced':
         return listMisplacedStates(context, input)
       case 'adopt':

@@ -172,11 +172,11 @@ describe('the log', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()
-    const answers = [story.askToEnter('b'), story.askToEnter('b')]
-    expect(answers.map(({ response }) => response)).toEqual([undefined, undefined])
+    const responses = [story.askToEnter('b'), story.askToEnter('b')]
+    expect(responses.map(({ response }) => response)).toEqual([undefined, undefined])
     expect(story.describeShare().members).toHaveLength(1)
     story.commit()
-    expect(answers.map(({ response }) => story.told(response))).toEqual([['t-1'], ['t-1']])
+    expect(responses.map(({ response }) => story.told(response))).toEqual([['t-1'], ['t-1']])
   })
 
   test('a member whose leaving it refuses has a session again', () => {

@@ -21,10 +21,10 @@ describe('the state of a partition', () => {
 
   test('kafka#19781: is made once when two members join at once', () => {
     const story = ShareStory.with({ t: 2 })
-    const answers = [story.askToEnter('a'), story.askToEnter('b')]
+    const responses = [story.askToEnter('a'), story.askToEnter('b')]
     expect(story.tasks).toHaveLength(1)
     story.finishTask()
-    expect(answers.map(({ response }) => story.told(response))).toEqual([['t-0'], ['t-1']])
+    expect(responses.map(({ response }) => story.told(response))).toEqual([['t-0'], ['t-1']])
     expect(story.tasks).toEqual([])
   })
 

@@ -15,7 +15,7 @@ export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
     const { request, client, refuse, context } = call
     if (isTransactional(request)) {
       const id = request.transactionalId
-      if (id === null) return refuse(namelessTransaction)
+      if (id === null) return refuse(missingTransactionalId)
       const refusal = client.check(transactionalId.write, id)
       if (refusal !== undefined) return refuse(refusal)
     }
@@ -26,7 +26,7 @@ export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
   }
 }
 
-const namelessTransaction = {
+const missingTransactionalId = {
   errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   errorMessage: errorInfo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED).message
 }

@@ -16,11 +16,11 @@ export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
   ],
   guard: (call) => {
     const { request, context, client, ports, proceed } = call
-    const tell = (response: MetadataResponseInput): MetadataResponseInput => withOperations(response, request, client)
+    const report = (response: MetadataResponseInput): MetadataResponseInput => withOperations(response, request, client)
     if (asksForAll(request, context.apiVersion)) {
       return withResponse(proceed(request), (response) => {
         const topics = response.topics.filter(({ name }) => name != null && client.has(topic.describe, name))
-        return tell({ ...response, topics })
+        return report({ ...response, topics })
       })
     }
     const missing = new Set(missingNames(ports, request, context))
@@ -33,7 +33,7 @@ export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
       if (refusal !== undefined || name === null || !missing.has(name) || creates) return refusal
       return client.check(topic.create, name)
     })
-    return withResponse(answer, tell)
+    return withResponse(answer, report)
   }
 }
 

@@ -58,11 +58,11 @@ function guardGroups(call: Call): Answer<OffsetFetchResponseInput> {
   )
   return withResponse(answer, (response) => ({
     ...response,
-    groups: response.groups?.map((answered) => {
-      if (answered.errorCode !== ErrorCode.NONE) return answered
+    groups: response.groups?.map((responded) => {
+      if (responded.errorCode !== ErrorCode.NONE) return responded
       // A topic that was deleted in the meantime has no name any more.
-      const visible = answered.topics.filter(({ name }) => name === '' || client.has(topic.describe, name))
-      return { ...answered, topics: [...visible, ...(refusedTopics.get(answered.groupId) ?? [])] }
+      const visible = responded.topics.filter(({ name }) => name === '' || client.has(topic.describe, name))
+      return { ...responded, topics: [...visible, ...(refusedTopics.get(responded.groupId) ?? [])] }
     })
   }))
 }

@@ -1,6 +1,6 @@
 import type { FindCoordinatorRequest, FindCoordinatorResponseInput } from '@gregor/protocol/messages/find-coordinator'
 import { BATCHED_VERSION, KeyType, SHARE_VERSION } from '../../handlers/10-find-coordinator.ts'
-import { type Access, passOrRefuse, splitItems } from '../access.ts'
+import { type Access, proceedOrReject, splitItems } from '../access.ts'
 import { cluster, group, transactionalId } from '../rights.ts'
 
 export const findCoordinatorAccess: Access<FindCoordinatorRequest, FindCoordinatorResponseInput> = {
@@ -12,10 +12,10 @@ export const findCoordinatorAccess: Access<FindCoordinatorRequest, FindCoordinat
   guard: (call) => {
     const { request, context, client } = call
     if (request.keyType === KeyType.share) {
-      return passOrRefuse(call, context.apiVersion < SHARE_VERSION ? undefined : client.check(cluster.clusterAction))
+      return proceedOrReject(call, context.apiVersion < SHARE_VERSION ? undefined : client.check(cluster.clusterAction))
     }
     const right = request.keyType === KeyType.transaction ? transactionalId.describe : group.describe
-    if (context.apiVersion < BATCHED_VERSION) return passOrRefuse(call, client.check(right, request.key))
+    if (context.apiVersion < BATCHED_VERSION) return proceedOrReject(call, client.check(right, request.key))
     return splitItems(call, { items: 'coordinatorKeys', answers: 'coordinators' }, (key) => client.check(right, key))
   }
 }

@@ -25,10 +25,11 @@ export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsRespons
     )
     return withResponse(answer, (response) => ({
       ...response,
-      responses: response.responses.map((told) => {
-        if (told.name != null || told.topicId === undefined || told.topicId === ZERO_TOPIC_ID) return told
-        const name = ports.metadata.image.topics.get(TopicId(told.topicId))?.name
-        return name !== undefined && client.has(topic.describe, name) ? { ...told, name } : told
+      responses: response.responses.map((reported) => {
+        if (reported.name != null || reported.topicId === undefined || reported.topicId === ZERO_TOPIC_ID)
+          return reported
+        const name = ports.metadata.image.topics.get(TopicId(reported.topicId))?.name
+        return name !== undefined && client.has(topic.describe, name) ? { ...reported, name } : reported
       })
     }))
   }

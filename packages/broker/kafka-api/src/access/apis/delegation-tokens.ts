@@ -7,7 +7,7 @@ import type {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponseInput
 } from '@gregor/protocol/messages/describe-delegation-token'
-import { type Access, passOrRefuse, withResponse } from '../access.ts'
+import { type Access, proceedOrReject, withResponse } from '../access.ts'
 import { delegationToken, user } from '../rights.ts'
 
 /** Everybody may have tokens of their own (KIP-373). */
@@ -16,7 +16,10 @@ export const createDelegationTokenAccess: Access<CreateDelegationTokenRequest, C
   guard: (call) => {
     const { ownerPrincipalType: type, ownerPrincipalName: name } = call.request
     const owner = type && name ? principalText(type, name) : call.client.principal
-    return passOrRefuse(call, owner === call.client.principal ? undefined : call.client.check(user.createTokens, owner))
+    return proceedOrReject(
+      call,
+      owner === call.client.principal ? undefined : call.client.check(user.createTokens, owner)
+    )
   }
 }
 

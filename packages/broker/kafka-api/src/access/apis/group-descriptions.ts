@@ -80,13 +80,13 @@ const hiddenTopics = {
 }
 
 /** Operations that nobody asked for; versions before they were added have no place for others. */
-const NOT_ASKED = -2147483648
+const NOT_REQUESTED = -2147483648
 
 /** The handler names all operations where they are asked for (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientRights): Described {
-  const { authorizedOperations: all = NOT_ASKED } = described
-  if (all === NOT_ASKED) return described
+  const { authorizedOperations: all = NOT_REQUESTED } = described
+  if (all === NOT_REQUESTED) return described
   return { ...described, authorizedOperations: client.operations(groupOperations, group, described.groupId) }
 }

@@ -39,15 +39,18 @@ const describedTopicsAccess: Access<DescribeShareGroupOffsetsRequest, DescribeSh
   needs: [{ rights: [topic.describe] }],
   guard: ({ request, client, proceed }) => {
     const isVisible = ({ topicName }: { readonly topicName: string }): boolean => client.has(topic.describe, topicName)
-    const groups = request.groups.map((asked) => ({ ...asked, topics: asked.topics?.filter(isVisible) ?? null }))
+    const groups = request.groups.map((requested) => ({
+      ...requested,
+      topics: requested.topics?.filter(isVisible) ?? null
+    }))
     return withResponse(proceed({ groups }), (response) => ({
       ...response,
-      groups: response.groups.map((answered, index) => {
-        const refused = (request.groups[index]!.topics ?? []).flatMap((asked) => {
-          const failure = client.check(topic.describe, asked.topicName)
-          return failure === undefined ? [] : [refusedTopic(asked, failure)]
+      groups: response.groups.map((responded, index) => {
+        const refused = (request.groups[index]!.topics ?? []).flatMap((requested) => {
+          const failure = client.check(topic.describe, requested.topicName)
+          return failure === undefined ? [] : [refusedTopic(requested, failure)]
         })
-        return { ...answered, topics: [...answered.topics.filter(isVisible), ...refused] }
+        return { ...responded, topics: [...responded.topics.filter(isVisible), ...refused] }
       })
     }))
   }

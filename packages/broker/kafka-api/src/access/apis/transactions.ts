@@ -22,7 +22,7 @@ import {
 } from '@gregor/protocol/messages/txn-offset-commit'
 import { BATCHED_VERSION, isPartition, results } from '../../handlers/24-add-partitions-to-txn.ts'
 import { TOPIC_IDS_VERSION } from '../../handlers/28-txn-offset-commit.ts'
-import { type Access, allOf, onEach, onOne, passOrRefuse, splitItems, withResponse } from '../access.ts'
+import { type Access, allOf, onEach, onOne, proceedOrReject, splitItems, withResponse } from '../access.ts'
 import { cluster, group, topic, transactionalId } from '../rights.ts'
 import { topicRefusal } from '../topic-access.ts'
 
@@ -35,8 +35,8 @@ export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdR
   guard: (call) => {
     const { client } = call
     const { transactionalId: id } = call.request
-    if (id !== null) return passOrRefuse(call, client.check(transactionalId.write, id))
-    return passOrRefuse(call, client.hasOnAny(topic.write) ? undefined : client.check(cluster.idempotentWrite))
+    if (id !== null) return proceedOrReject(call, client.check(transactionalId.write, id))
+    return proceedOrReject(call, client.hasOnAny(topic.write) ? undefined : client.check(cluster.idempotentWrite))
   }
 }
 
@@ -49,7 +49,7 @@ export const addPartitionsToTxnAccess: Access<AddPartitionsToTxnRequest, AddPart
   ],
   guard: (call) => {
     const { request, context, client, ports, proceed, refuse } = call
-    if (context.apiVersion >= BATCHED_VERSION) return passOrRefuse(call, client.check(cluster.clusterAction))
+    if (context.apiVersion >= BATCHED_VERSION) return proceedOrReject(call, client.check(cluster.clusterAction))
     const { v3AndBelowTransactionalId: id, v3AndBelowTopics: topics } = request
     const refusal = client.check(transactionalId.write, id)
     if (refusal !== undefined) return refuse(refusal)

@@ -151,6 +151,6 @@ export const nodeKeys = configKeys({
     defaultValue: 1_000,
     min: 0,
     own: true,
-    doc: "How long a broker process may be suspended (SIGSTOP) before its watchdog kills it, so that clients switch to the new leaders immediately. 0 = never."
+    doc: 'How long a broker process may be suspended (SIGSTOP) before its watchdog kills it, so that clients switch to the new leaders immediately. 0 = never.'
   })
 })

@@ -1,26 +1,26 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { HeartbeatRequest } from '@gregor/protocol/messages/heartbeat'
-import { groupAnswer } from '../../answers.ts'
+import { groupResponse } from '../../responses.ts'
 import type { GroupContext } from '../../context.ts'
 import type { HeartbeatInput } from '../../inputs.ts'
-import { answerWhenCommitted } from '../changes.ts'
+import { respondWhenCommitted } from '../changes.ts'
 import type { ConsumerGroup } from '../consumer-group.ts'
 import { extendConsumerSession } from '../sessions.ts'
 import { expectJoin } from './deadlines.ts'
-import { findClassicMember, hasToRejoin, isPresentEpoch } from './members.ts'
+import { findClassicMember, hasToRejoin, isCurrentEpoch } from './members.ts'
 
 /** Heartbeat (key 12) of a classic member of a consumer group. It must join again if its assignment is outdated. */
 export function heartbeatToConsumerGroup(context: GroupContext, group: ConsumerGroup, input: HeartbeatInput): void {
   const response = { throttleTimeMs: 0, errorCode: receive(context, group, input.request) }
-  const answer = groupAnswer(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))
-  answerWhenCommitted(context, group.groupId, answer)
+  const answer = groupResponse(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))
+  respondWhenCommitted(context, group.groupId, answer)
 }
 
 function receive(context: GroupContext, group: ConsumerGroup, request: HeartbeatRequest): ErrorCode {
   const { memberId, generationId } = request
   const member = findClassicMember(group, request)
   if (typeof member === 'number') return member
-  if (!isPresentEpoch(context, group, memberId, generationId)) return ErrorCode.ILLEGAL_GENERATION
+  if (!isCurrentEpoch(context, group, memberId, generationId)) return ErrorCode.ILLEGAL_GENERATION
   extendConsumerSession(context, group.groupId, memberId, member.classicMemberMetadata.sessionTimeoutMs)
   if (!hasToRejoin(context, group, memberId)) return ErrorCode.NONE
   expectJoin(context, group.groupId, { memberId, rebalanceTimeoutMs: member.rebalanceTimeoutMs })

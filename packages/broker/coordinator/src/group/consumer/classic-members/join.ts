@@ -1,7 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { ConsumerProtocolSubscription } from '@gregor/protocol/messages/consumer-protocol-subscription'
 import type { JoinGroupRequest, JoinGroupResponse } from '@gregor/protocol/messages/join-group'
-import { groupAnswer } from '../../answers.ts'
+import { groupResponse } from '../../responses.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic/classic-group.ts'
 import { copyProtocols, rebalanceTimeoutOfJoin } from '../../classic/protocols.ts'
 import { joinFailure } from '../../classic/responses.ts'
@@ -11,7 +11,7 @@ import type { JoinInput } from '../../inputs.ts'
 import { memberIdFor, needsMemberId } from '../../member-ids.ts'
 import type { GroupRecord } from '../../records.ts'
 import { advanceMember } from '../advance.ts'
-import { answerWhenCommitted, appendChange } from '../changes.ts'
+import { respondWhenCommitted, appendChange } from '../changes.ts'
 import { NEW_ASSIGNMENT, type ConsumerGroup } from '../consumer-group.ts'
 import type { KnownMember } from '../members.ts'
 import type { ConsumerMember } from '../records.ts'
@@ -62,8 +62,8 @@ function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): Jo
     protocolType: CONSUMER_PROTOCOL_TYPE,
     protocolName: request.protocols[0]!.name
   }
-  const answer = groupAnswer(input.requestId, response, (errorCode) => joinFailure(errorCode, request.memberId))
-  if (records.length === 0) answerWhenCommitted(context, groupId, answer)
+  const answer = groupResponse(input.requestId, response, (errorCode) => joinFailure(errorCode, request.memberId))
+  if (records.length === 0) respondWhenCommitted(context, groupId, answer)
   else appendChange(context, groupId, { records, answers: [answer] })
   return undefined
 }

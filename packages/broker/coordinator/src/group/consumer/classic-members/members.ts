@@ -34,7 +34,7 @@ export function findClassicMember(
  * SyncGroup, the previous epoch is valid too, because the member may not have received the answer yet. By then it has
  * already given up the partitions that it no longer owns.
  */
-export function isPresentEpoch(
+export function isCurrentEpoch(
   context: GroupContext,
   group: ConsumerGroup,
   memberId: string,

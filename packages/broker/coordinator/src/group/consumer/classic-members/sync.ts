@@ -1,12 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { SyncGroupRequest, SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
-import { groupAnswer } from '../../answers.ts'
+import { groupResponse } from '../../responses.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../../classic/classic-group.ts'
 import { syncFailure } from '../../classic/responses.ts'
 import { encodeAssignment } from '../../consumer-protocol.ts'
 import type { GroupContext } from '../../context.ts'
 import type { SyncInput } from '../../inputs.ts'
-import { answerWhenCommitted } from '../changes.ts'
+import { respondWhenCommitted } from '../changes.ts'
 import type { ConsumerGroup } from '../consumer-group.ts'
 import { extendConsumerSession } from '../sessions.ts'
 import { cancelClassicDeadline, expectJoin } from './deadlines.ts'
@@ -18,8 +18,8 @@ export function syncWithConsumerGroup(
   group: ConsumerGroup,
   { request, requestId }: SyncInput
 ): void {
-  const answer = groupAnswer(requestId, respond(context, group, request), syncFailure)
-  answerWhenCommitted(context, group.groupId, answer)
+  const response = groupResponse(requestId, respond(context, group, request), syncFailure)
+  respondWhenCommitted(context, group.groupId, response)
 }
 
 function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroupRequest): SyncGroupResponse {

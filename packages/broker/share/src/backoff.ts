@@ -4,7 +4,7 @@ const FIRST_MS = 50
 const LONGEST_MS = 2000
 
 /** The pauses of work that is tried until it succeeds. */
-export class Pauses {
+export class Backoff {
   readonly #scheduler: Scheduler
   readonly #ends = new Map<Timer, () => void>()
   #isClosed = false

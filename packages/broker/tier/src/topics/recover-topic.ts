@@ -29,7 +29,7 @@ export interface Candidate {
 }
 
 /** Makes a topic anew from its objects. It is one change of the metadata, so a crash leaves all of it or nothing. */
-export async function bringBack(
+export async function recoverTopic(
   ports: TopicPorts,
   { topicId, manifest, kept }: Candidate,
   { bucket, dryRun, acceptLoss }: RecoveryOptions & { readonly bucket: Bucket }
@@ -43,7 +43,8 @@ export async function bringBack(
   const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
-    const advice = 'Restore the missing objects, or use --accept-loss to permanently discard the records before the gaps.'
+    const advice =
+      'Restore the missing objects, or use --accept-loss to permanently discard the records before the gaps.'
     return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
   }
   const { fitted, changes } = fit(ports, manifest, surveys)

@@ -1,25 +1,25 @@
 /** A semaphore: limits how many pieces of asynchronous work run at a time; the others wait in order. */
-export class Gate {
-  readonly #atOnceMax: number
+export class Semaphore {
+  readonly #permits: number
   readonly #waiting: (() => void)[] = []
   #running = 0
 
   constructor(atOnceMax: number) {
-    this.#atOnceMax = atOnceMax
+    this.#permits = atOnceMax
   }
 
   async run<Value>(work: () => Promise<Value>): Promise<Value> {
-    const leave = await this.enter()
+    const release = await this.acquire()
     try {
       return await work()
     } finally {
-      leave()
+      release()
     }
   }
 
   /** Resolves with a function that leaves again, and has to be called once. */
-  async enter(): Promise<() => void> {
-    if (this.#running >= this.#atOnceMax) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+  async acquire(): Promise<() => void> {
+    if (this.#running >= this.#permits) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#running++
     return () => {
       // The next one in the queue takes the place.
@@ -31,17 +31,17 @@ export class Gate {
 }
 
 /** A gate for each key, such as a log dir, so that work on one that hangs does not hold up the others. */
-export class Gates<Key> {
-  readonly #atOnceMax: number
-  readonly #gates = new Map<Key, Gate>()
+export class KeyedSemaphore<Key> {
+  readonly #permits: number
+  readonly #semaphores = new Map<Key, Semaphore>()
 
   constructor(atOnceMax: number) {
-    this.#atOnceMax = atOnceMax
+    this.#permits = atOnceMax
   }
 
-  of(key: Key): Gate {
-    let gate = this.#gates.get(key)
-    if (gate === undefined) this.#gates.set(key, (gate = new Gate(this.#atOnceMax)))
-    return gate
+  of(key: Key): Semaphore {
+    let semaphore = this.#semaphores.get(key)
+    if (semaphore === undefined) this.#semaphores.set(key, (semaphore = new Semaphore(this.#permits)))
+    return semaphore
   }
 }

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals'
-import { InTurns } from '../src/index.ts'
+import { TimeSlicedQueue } from '../src/index.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 interface Worked {
-  readonly items: InTurns<number>
+  readonly items: TimeSlicedQueue<number>
   readonly done: number[]
   /** How often nothing waited any more. */
   readonly idleTimes: () => number
@@ -18,7 +18,7 @@ function worked(work: (item: number, clock: ManualTime) => void = () => {}): Wor
   const scheduler = { defer: (task: () => void) => void tasks.push(task), after: () => ({ cancel: () => {} }) }
   const done: number[] = []
   let idle = 0
-  const items = new InTurns<number>(
+  const items = new TimeSlicedQueue<number>(
     { scheduler, clock },
     (item) => {
       work(item, clock)
@@ -54,11 +54,11 @@ test('few items are done at once, and of many some in each turn, in order', () =
 test('what is needed now does not wait for its turn', () => {
   const { items, done, idleTimes, pass } = worked()
   for (let item = 0; item < 34; item++) items.add(item)
-  items.hurry(33)
-  items.hurry(33)
-  items.hurry(5)
+  items.runNow(33)
+  items.runNow(33)
+  items.runNow(5)
   expect([done.length, done.at(-1), idleTimes()]).toEqual([33, 33, 0])
-  items.hurry(32)
+  items.runNow(32)
   expect([done.length, done.at(-1), idleTimes()]).toEqual([34, 32, 1])
   pass()
   expect([done.length, idleTimes()]).toEqual([34, 1])

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import { coordinatorAppendError } from '../runtime/append-outcome.ts'
-import { committedAnswer, type CommittedAnswer, type RequestId } from '../runtime/core.ts'
+import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 
 /** Errors of the log about the size of a batch. */
 const tooLarge: ReadonlySet<number> = new Set([
@@ -16,12 +16,12 @@ export function groupAppendError(errorCode: number): number {
 }
 
 /** An answer that is sent when its records are committed. `failure` gets an error code that members know. */
-export function groupAnswer<Response>(
+export function groupResponse<Response>(
   request: RequestId<Response>,
   response: Response,
   failure: (errorCode: number) => Response
-): CommittedAnswer {
-  return committedAnswer(request, response, (errorCode) => failure(groupAppendError(errorCode)))
+): CommittedResponse {
+  return committedResponse(request, response, (errorCode) => failure(groupAppendError(errorCode)))
 }
 
 /** Like groupAppendError, for committed offsets. */

@@ -1,10 +1,10 @@
 import { ErrorCode } from '@gregor/protocol'
 import { coordinatorAppendError } from '../runtime/append-outcome.ts'
-import { committedAnswer, type CommittedAnswer, type RequestId } from '../runtime/core.ts'
+import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 import { NONE } from './metadata.ts'
 
 /** The producer id and epoch that InitProducerId or EndTxn return; -1 with an error and in versions without them. */
-export interface ProducerAnswer {
+export interface ProducerResponse {
   readonly errorCode: number
   readonly producerId: number
   readonly producerEpoch: number
@@ -14,7 +14,7 @@ export interface ProducerAnswer {
 export const NEEDS_PRODUCER_ID = 'needs-producer-id'
 export type NeedsProducerId = typeof NEEDS_PRODUCER_ID
 
-export function refusedProducer(errorCode: number): ProducerAnswer {
+export function refusedProducer(errorCode: number): ProducerResponse {
   return { errorCode, producerId: NONE, producerEpoch: NONE }
 }
 
@@ -24,16 +24,16 @@ export function acceptedProducer({
 }: {
   readonly producerId: number
   readonly producerEpoch: number
-}): ProducerAnswer {
+}): ProducerResponse {
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch }
 }
 
 /** An answer to InitProducerId or EndTxn that is sent when its record is committed. */
 export function committedProducer(
-  requestId: RequestId<ProducerAnswer | NeedsProducerId>,
-  answer: ProducerAnswer
-): CommittedAnswer {
-  return committedAnswer(requestId, answer, (errorCode) => refusedProducer(transactionAppendError(errorCode)))
+  requestId: RequestId<ProducerResponse | NeedsProducerId>,
+  response: ProducerResponse
+): CommittedResponse {
+  return committedResponse(requestId, response, (errorCode) => refusedProducer(transactionAppendError(errorCode)))
 }
 
 /** The error for producers when the log refuses a record. They retry, look up the coordinator again, or fail. */

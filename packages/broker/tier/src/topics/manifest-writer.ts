@@ -1,18 +1,18 @@
 import type { TopicId } from '@gregor/base'
 import { brokerConfigSources } from '@gregor/config'
 import { isInternalTopic, isTieredTopic, leftovers, manifestOf } from '@gregor/metadata'
-import { noteKey, signKey, type TopicNote, writeJson } from './notes.ts'
+import { noteKey, heartbeatKey, type TopicNote, writeJson } from './notes.ts'
 import type { TopicPorts } from './ports.ts'
 
 const OTHER_NAMES_MAX = 100
 
 /** Keeps in the bucket what `gregor restore` needs to know of a cluster. */
-export class Scribe {
+export class ManifestWriter {
   readonly #ports: TopicPorts
   /** The notes that the bucket has for sure. */
   readonly #written = new Map<TopicId, string>()
   /** Undefined = an earlier controller may have. */
-  #hasSigned: boolean | undefined
+  #hasWrittenHeartbeat: boolean | undefined
 
   constructor(ports: TopicPorts) {
     this.#ports = ports
@@ -33,7 +33,7 @@ export class Scribe {
   }
 
   /** Shows that the cluster lives, as long as it has anything that another one could take. */
-  async sign(everyMs: number): Promise<void> {
+  async writeHeartbeat(everyMs: number): Promise<void> {
     const { prefix, controller, clock } = this.#ports
     const { image } = controller
     if (this.#wanted().size > 0) {
@@ -41,11 +41,11 @@ export class Scribe {
         (name) => !isInternalTopic(name) && !isTieredTopic(image, name)
       )
       const otherTopics = { count: others.length, names: others.sort().slice(0, OTHER_NAMES_MAX) }
-      this.#hasSigned = true
-      await writeJson(prefix.bucket, signKey, { writtenMs: Math.floor(clock.wallMs()), everyMs, otherTopics })
-    } else if (this.#hasSigned ?? leftovers(image).size > 0) {
-      await prefix.bucket.delete(signKey)
-      this.#hasSigned = false
+      this.#hasWrittenHeartbeat = true
+      await writeJson(prefix.bucket, heartbeatKey, { writtenMs: Math.floor(clock.wallMs()), everyMs, otherTopics })
+    } else if (this.#hasWrittenHeartbeat ?? leftovers(image).size > 0) {
+      await prefix.bucket.delete(heartbeatKey)
+      this.#hasWrittenHeartbeat = false
     }
   }
 

@@ -6,7 +6,7 @@ import type { Clock } from './ports.ts'
  * result is between half of `everyMs` and one and a half, so that a timer that fires early does not fire twice. A jump of the
  * clock only shifts the beat.
  */
-export function untilBeat(clock: Clock, everyMs: number): number {
+export function untilNextTick(clock: Clock, everyMs: number): number {
   const delayMs = everyMs - (clock.wallMs() % everyMs)
   return delayMs < everyMs / 2 ? delayMs + everyMs : delayMs
 }

@@ -1,4 +1,4 @@
-import { Gate, type TopicId } from '@gregor/base'
+import { Semaphore, type TopicId } from '@gregor/base'
 import { brokerValues } from '@gregor/config'
 import { type Leftover, leftovers } from '@gregor/metadata'
 import { LATE_UPLOAD_MS } from '../bucket.ts'
@@ -9,9 +9,9 @@ import type { TopicPorts } from './ports.ts'
 const DELETIONS_MAX = 8
 
 /** Deletes the objects of deleted topics, and of those whose tier was turned off. The next controller goes on from the metadata. */
-export class Emptier {
+export class ObjectDeleter {
   readonly #ports: TopicPorts
-  readonly #deletions = new Gate(DELETIONS_MAX)
+  readonly #deletions = new Semaphore(DELETIONS_MAX)
   /** Since when all lists of a topic were empty, by the monotonic clock. */
   readonly #emptySinceMs = new Map<TopicId, number>()
 
@@ -36,7 +36,7 @@ export class Emptier {
   /** Deletes one page of objects. Resolves with whether there is more to do at once. */
   async step(topicId: TopicId, { state }: Leftover): Promise<boolean> {
     const { prefix, controller } = this.#ports
-    const lists = [topicNotesPrefix(topicId), topicPrefix(topicId)].map((folder) => prefix.bucket.list(folder))
+    const lists = [topicNotesPrefix(topicId), topicPrefix(topicId)].map((directory) => prefix.bucket.list(directory))
     const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
     if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
     this.#emptySinceMs.delete(topicId)

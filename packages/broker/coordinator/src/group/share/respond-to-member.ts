@@ -4,12 +4,12 @@ import type {
   ShareGroupHeartbeatResponse
 } from '@gregor/protocol/messages/share-group-heartbeat'
 import { assignmentLists, NO_PARTITIONS, sameAssignment } from '../consumer/assignment.ts'
-import { heartbeatAnswer, heartbeatFailure, refusalOf } from '../consumer/responses.ts'
+import { heartbeatResponse, heartbeatFailure, refusalOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import { shareConfigOf } from './config.ts'
 import { isOutdated, nextEpoch, type NextEpoch } from './epochs.ts'
-import type { HeldAnswerInput, ShareHeartbeat } from './inputs.ts'
+import type { HeldResponseInput, ShareHeartbeat } from './inputs.ts'
 import type { ShareAssignment, ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
@@ -19,7 +19,7 @@ const HOLD_MS_MAX = 2000
 const WAITING_INTERVAL_MS = 500
 
 /** Whether a topic of the member has partitions that cannot be assigned yet. */
-export function lacksStates({ cluster }: GroupContext, { states }: ShareGroup, member: ShareMember): boolean {
+export function isMissingStates({ cluster }: GroupContext, { states }: ShareGroup, member: ShareMember): boolean {
   return member.subscribedTopicNames.some((name) => {
     const topic = cluster.topics.byName(name)
     return topic !== undefined && (states.initialized.get(topic.id)?.length ?? 0) < topic.partitionCount
@@ -27,7 +27,7 @@ export function lacksStates({ cluster }: GroupContext, { states }: ShareGroup, m
 }
 
 /** Moves a member to its target assignment, and tells it once that is committed. `next` is a change that it has caused. */
-export function answerMember(
+export function respondToMember(
   context: GroupContext,
   group: ShareGroup,
   { request, requestId }: ShareHeartbeat,
@@ -45,7 +45,7 @@ export function answerMember(
   const response = { ...success(request, before, current), ...pace(context, group, member) }
   if (group.current.committed(memberId) === current) return context.respond(requestId, response)
   const record = { type: 'share-current', group: groupId, member: memberId, value: current } as const
-  const answers = [heartbeatAnswer(requestId, response)]
+  const answers = [heartbeatResponse(requestId, response)]
   appendShareChange(context, groupId, [...(next?.records ?? []), record], { answers })
 }
 
@@ -75,25 +75,25 @@ function pace(
   member: ShareMember
 ): Pick<ShareGroupHeartbeatResponse, 'heartbeatIntervalMs' | 'errorMessage'> {
   const intervalMs = shareConfigOf(context, group.groupId)['share.heartbeat.interval.ms']
-  if (!lacksStates(context, group, member)) return { heartbeatIntervalMs: intervalMs, errorMessage: null }
+  if (!isMissingStates(context, group, member)) return { heartbeatIntervalMs: intervalMs, errorMessage: null }
   const errorMessage = context.shareSoftStateOf(group.groupId).failure?.message ?? null
   return { heartbeatIntervalMs: Math.min(intervalMs, WAITING_INTERVAL_MS), errorMessage }
 }
 
 /** The answer is sent when the group's next job ends, or its time is over. */
-export function holdAnswer(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
-  const input: HeldAnswerInput = { type: 'share-answer-timer', request, requestId }
+export function holdResponse(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
+  const input: HeldResponseInput = { type: 'share-answer-timer', request, requestId }
   const timer = context.setTimer(HOLD_MS_MAX, input)
   context.shareSoftStateOf(request.groupId).held.set(request.memberId, { timer, input })
 }
 
-export function sendHeldAnswer(context: GroupContext, input: HeldAnswerInput): void {
+export function sendHeldResponse(context: GroupContext, input: HeldResponseInput): void {
   const { groupId, memberId } = input.request
   const held = context.state.shareSoftState.get(groupId)?.held
   if (held?.get(memberId)?.input === input) held.delete(memberId)
   const group = context.state.shareGroups.get(groupId)
   const member = group?.members.get(memberId)
-  if (group !== undefined && member !== undefined) return answerMember(context, group, input, { member })
+  if (group !== undefined && member !== undefined) return respondToMember(context, group, input, { member })
   // The log has refused the member, or it has left meanwhile.
   context.respond(input.requestId, heartbeatFailure(refusalOf(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
 }
