@@ -1,10 +1,10 @@
 import { addressText, parseAddress } from '@gregor/base'
 import { type Address, type Cluster, InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { brokerValues } from './broker-values.ts'
+import { brokerValues } from './brokers/broker-values.ts'
 import { knownBrokers } from './brokers/known.ts'
 import { ConflictError } from './errors.ts'
-import { quorumState } from './quorum-state.ts'
+import { quorumState } from './brokers/quorum-state.ts'
 import type { AdminRequest, AdminServer, Session } from './session.ts'
 
 /** The node that has the state. For `leaders`, any broker gathers the state from the leaders of the partitions. */

@@ -4,8 +4,8 @@ import { asError, parseAddress } from '@gregor/base'
 import type { Report, Session } from '@gregor/admin'
 import { Cluster, dialWith, InvalidInputError, parseBootstrap } from '@gregor/client'
 import { CommandError } from '../errors.ts'
-import { clientAddress } from '../commands/mirror/kafka-address.ts'
-import { migrateLive } from '../commands/mirror/mirror.ts'
+import { clientAddress } from '../commands/migrate-live/kafka-address.ts'
+import { migrateLive } from '../commands/migrate-live/mirror.ts'
 import { type ClusterOptions, securityOf } from './run.ts'
 
 export interface LiveOptions extends ClusterOptions {

@@ -1,6 +1,6 @@
 import { KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { Session } from '../session.ts'
-import { balanceReport } from '../controller-report.ts'
+import { balanceReport } from '../moves/balance-report.ts'
 import { copySizes } from '../moves/copy-sizes.ts'
 import { logSizes } from '../moves/log-sizes.ts'
 import { type Move, movesOf } from '../moves/moves.ts'

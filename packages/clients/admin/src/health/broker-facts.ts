@@ -3,8 +3,8 @@ import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import type { Session } from '../session.ts'
 import { adminPort } from '../admin-port.ts'
 import type { KnownBroker } from '../brokers/known.ts'
-import { brokerValues } from '../broker-values.ts'
-import { type LogDir, logDirsOf } from '../log-dirs.ts'
+import { brokerValues } from '../brokers/broker-values.ts'
+import { type LogDir, logDirsOf } from '../brokers/log-dirs.ts'
 import { believesEveryNode, securityKeys } from './believes-every-node.ts'
 
 /** What a broker reports when it is asked at its advertised address. */

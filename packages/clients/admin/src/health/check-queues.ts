@@ -3,7 +3,7 @@ import { count } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { allGroups } from '../groups/all-groups.ts'
-import { isRedriveGroup } from '../queues/mailbox.ts'
+import { isRedriveGroup } from '../queues/dead-letter-reader.ts'
 import { queueFacts, queueFindings } from '../why/queue-facts.ts'
 import { type Check, type Finding, remark } from './finding.ts'
 

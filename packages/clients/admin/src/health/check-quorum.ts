@@ -1,5 +1,5 @@
 import { duration } from '@gregor/base/format'
-import type { QuorumState } from '../quorum-state.ts'
+import type { QuorumState } from '../brokers/quorum-state.ts'
 import { type Check, type Finding, problem, remark } from './finding.ts'
 
 export interface QuorumCheck extends Check {

@@ -1,5 +1,5 @@
 import { type Cluster, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
-import { logDirsOf } from '../log-dirs.ts'
+import { logDirsOf } from '../brokers/log-dirs.ts'
 
 /** The size of a partition's log on a broker; undefined when it has none, or cannot be asked. */
 export type LogSizes = (broker: number, partition: TopicPartition) => number | undefined

@@ -1,5 +1,5 @@
 import type { Cluster } from '@gregor/client'
-import { brokerValues } from '../broker-values.ts'
+import { brokerValues } from '../brokers/broker-values.ts'
 import { type Finding, problem } from '../health/finding.ts'
 import { findPartitions, settingsOf, takesDeadLettersKey } from './queue.ts'
 import { ShareLevel, shareLevelOf } from './share-level.ts'

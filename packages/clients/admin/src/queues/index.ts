@@ -12,7 +12,7 @@ export {
   redriven,
   timeNotes
 } from './letters.ts'
-export { isRedriveGroup, Mailbox } from './mailbox.ts'
+export { isRedriveGroup, DeadLetterReader } from './dead-letter-reader.ts'
 export {
   deadLetterTopicIn,
   deadLetterTopicKey,

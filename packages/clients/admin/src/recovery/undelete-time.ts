@@ -1,5 +1,5 @@
 import { type Cluster, KafkaError } from '@gregor/client'
-import { brokerValues } from '../broker-values.ts'
+import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
 /** Which of these topics could come back after a deletion, and for how long. Undefined = none, as far as the user may know. */

@@ -1,5 +1,5 @@
 import type { Report, Session } from '@gregor/admin'
-import { deadLetterFault, jobOf, Mailbox } from '@gregor/admin/queues'
+import { deadLetterFault, jobOf, DeadLetterReader } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import { ifAllowed } from '@gregor/client'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
@@ -12,7 +12,7 @@ export interface DeadOptions {
 
 /** `gregor queue dead GROUP`. */
 export async function listDead(session: Session, group: string, options: DeadOptions): Promise<Report> {
-  const mailbox = await Mailbox.open(session, group)
+  const mailbox = await DeadLetterReader.open(session, group)
   const { topic } = mailbox
   const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
   if (fault !== undefined) session.remark(`${fault.what}; ${fault.todo}`)

@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 import { endOffsets, offsetsAt } from '@gregor/admin/consume'
 import { offsetsByPartition } from '@gregor/admin/groups'
-import { headerText, jobName, type Mailbox, originHeader } from '@gregor/admin/queues'
+import { headerText, jobName, type DeadLetterReader, originHeader } from '@gregor/admin/queues'
 import {
   checked,
   type FetchPosition,
@@ -27,16 +27,16 @@ export class RedriveProgress {
   /** The names of the jobs that unfinished runs have sent. */
   readonly sentBefore = new Set<string>()
   readonly #session: Session
-  readonly #mailbox: Mailbox
+  readonly #mailbox: DeadLetterReader
   readonly #checkpoints: Map<string, FetchPosition>
 
-  private constructor(session: Session, mailbox: Mailbox) {
+  private constructor(session: Session, mailbox: DeadLetterReader) {
     this.#session = session
     this.#mailbox = mailbox
     this.#checkpoints = new Map(mailbox.checkpoints.map((at) => [partitionText(at), at]))
   }
 
-  static async load(session: Session, mailbox: Mailbox): Promise<RedriveProgress> {
+  static async load(session: Session, mailbox: DeadLetterReader): Promise<RedriveProgress> {
     const progress = new RedriveProgress(session, mailbox)
     if (mailbox.checkpoints.length > 0) await progress.#findSentJobs()
     return progress

@@ -4,7 +4,7 @@ import {
   delayMsOf,
   jobName,
   jobOf,
-  Mailbox,
+  DeadLetterReader,
   partitionsOfQueue,
   recordText,
   redriven,
@@ -43,7 +43,7 @@ const SHOWN_MAX = 20
 
 /** `gregor queue redrive GROUP`. */
 export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
-  const mailbox = await Mailbox.open(session, group)
+  const mailbox = await DeadLetterReader.open(session, group)
   const executed = options.execute === true
   const run = new Redrive(session, mailbox, await RedriveProgress.load(session, mailbox))
   const { sums } = run
@@ -81,14 +81,14 @@ class Redrive {
     refusal: undefined
   }
   readonly #session: Session
-  readonly #mailbox: Mailbox
+  readonly #mailbox: DeadLetterReader
   readonly #progress: RedriveProgress
   readonly #sources: SourceRecords
   readonly #sender: Resender
   readonly #retentions = new Map<string, number>()
   #hasSeenAll = false
 
-  constructor(session: Session, mailbox: Mailbox, progress: RedriveProgress) {
+  constructor(session: Session, mailbox: DeadLetterReader, progress: RedriveProgress) {
     this.#session = session
     this.#mailbox = mailbox
     this.#progress = progress

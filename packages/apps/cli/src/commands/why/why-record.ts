@@ -1,7 +1,7 @@
 import type { Report, Session } from '@gregor/admin'
 import { endOffsets, offsetsAt } from '@gregor/admin/consume'
 import { printable } from '@gregor/admin/format/table'
-import { type DeadLetter, Mailbox, recordText } from '@gregor/admin/queues'
+import { type DeadLetter, DeadLetterReader, recordText } from '@gregor/admin/queues'
 import { queueFacts, type QueueFacts, queueFindings, type RecordSentences, recordSentences } from '@gregor/admin/why'
 import { count, time } from '@gregor/base/format'
 import { type Address, type FetchPosition, ifAllowed, logPlace, partitionText } from '@gregor/client'
@@ -55,7 +55,7 @@ export async function explainRecord(
 }
 
 async function deathOf(session: Session, question: RecordQuestion): Promise<RecordFacts['death']> {
-  const mailbox = await Mailbox.open(session, question.group)
+  const mailbox = await DeadLetterReader.open(session, question.group)
   for await (const letter of mailbox.letters({ withRedriven: true }))
     if (recordText(letter.source) === recordText(question)) return { letter, wasRedriven: mailbox.wasRedriven(letter) }
   return undefined

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { parseProperties } from '@gregor/config'
-import { clientAddress } from '../../../src/commands/mirror/kafka-address.ts'
-import { excludedConfigs, type KafkaTopic, leftBehind } from '../../../src/commands/mirror/left-behind.ts'
-import { mirrorFile, selection } from '../../../src/commands/mirror/mirror-file.ts'
+import { clientAddress } from '../../../src/commands/migrate-live/kafka-address.ts'
+import { excludedConfigs, type KafkaTopic, leftBehind } from '../../../src/commands/migrate-live/left-behind.ts'
+import { mirrorFile, selection } from '../../../src/commands/migrate-live/mirror-file.ts'
 
 const file = mirrorFile({
   kafka: { bootstrap: 'k:1', client: 'security.protocol=SSL\nssl.key.password=ä\\\\b\ngroup.id=mine' },

@@ -1,5 +1,5 @@
-import { callAdminPort } from './admin-port.ts'
-import type { Session } from './session.ts'
+import { callAdminPort } from '../admin-port.ts'
+import type { Session } from '../session.ts'
 
 /** The current and planned moves of the balancer in the active controller. */
 export interface BalanceReport {

@@ -1,10 +1,10 @@
 import { count } from '@gregor/base/format'
-import type { Report } from './report.ts'
-import type { Session } from './session.ts'
-import { type BalanceReport, balanceReport } from './controller-report.ts'
-import { type MoveProgress, progressOf } from './moves/copies.ts'
-import { moveText } from './moves/move-text.ts'
-import { movingPartitions } from './moves/moving-partitions.ts'
+import type { Report } from '../report.ts'
+import type { Session } from '../session.ts'
+import { type BalanceReport, balanceReport } from './balance-report.ts'
+import { type MoveProgress, progressOf } from './copies.ts'
+import { moveText } from './move-text.ts'
+import { movingPartitions } from './moving-partitions.ts'
 
 /** `gregor balance`. */
 export async function explainBalance(session: Session): Promise<Report> {

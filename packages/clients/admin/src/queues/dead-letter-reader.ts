@@ -15,7 +15,7 @@ const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
 /** The dead letters of one group, up to the moment at which it was opened. Other groups may use the same topic. */
-export class Mailbox {
+export class DeadLetterReader {
   readonly group: string
   readonly topic: string
   /** Where unfinished runs of redrive began to write to the topics of the queue. See `RedriveProgress`. */
@@ -32,7 +32,7 @@ export class Mailbox {
   }
 
   /** Throws when the group has no topic for dead letters. */
-  static async open(session: Session, group: string): Promise<Mailbox> {
+  static async open(session: Session, group: string): Promise<DeadLetterReader> {
     const { cluster, pause } = session
     const topic = deadLetterTopicIn(await settingsOf(cluster, { kind: 'group', name: group }))
     if (topic === undefined) {
@@ -42,9 +42,9 @@ export class Mailbox {
         `group ${group} keeps no dead letters; \`gregor queue setup\` with --dead-letters TOPIC changes that`
       )
     }
-    const mailbox = new Mailbox(session, group, topic)
-    await mailbox.#load()
-    return mailbox
+    const deadLetters = new DeadLetterReader(session, group, topic)
+    await deadLetters.#load()
+    return deadLetters
   }
 
   wasRedriven({ place }: DeadLetter): boolean {

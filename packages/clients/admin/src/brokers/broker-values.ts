@@ -1,5 +1,5 @@
 import { type Cluster, KafkaError } from '@gregor/client'
-import { configsOf, resourceText } from './configs/resources.ts'
+import { configsOf, resourceText } from '../configs/resources.ts'
 
 /** The configs of a broker that are in `keys` and have a value. None when they cannot be read. */
 export async function brokerValues<Key extends string>(

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { balanceText } from '../src/balance.ts'
-import type { BalanceReport } from '../src/controller-report.ts'
-import type { MoveProgress } from '../src/moves/copies.ts'
+import { balanceText } from '../../src/moves/balance.ts'
+import type { BalanceReport } from '../../src/moves/balance-report.ts'
+import type { MoveProgress } from '../../src/moves/copies.ts'
 
 const quiet: BalanceReport = { state: 'balanced', moves: [], notes: [], stuck: [] }
 const next = {
