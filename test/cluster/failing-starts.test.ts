@@ -141,7 +141,7 @@ describe('on what a broker left that was killed', () => {
       }
     },
     'the metadata log of another folder': {
-      says: /belongs to directory .*, but meta\.properties names another: restore/,
+      says: /belongs to directory .*, but meta\.properties specifies another: restore/,
       prepare: (at) => edit(join(at, 'data'), /directory\.id=.*/, 'directory.id=another')
     },
     'the folder of an Apache Kafka': {

@@ -107,7 +107,7 @@ describe('a node that cannot start says in one sentence why', () => {
     const file = join(folder, 'file')
     await writeFile(file, '')
     const said = await startFailure({ ...(await loneNode(folder)), 'log.dirs': join(file, 'data') })
-    expect(said).toContain(`the log dir ${join(file, 'data')} is offline: a part of the path is no folder`)
+    expect(said).toContain(`the log dir ${join(file, 'data')} is offline: a component of the path is not a directory`)
     expect(said).toContain('correct log.dirs')
   })
 
@@ -115,7 +115,7 @@ describe('a node that cannot start says in one sentence why', () => {
     const file = join(folder, 'file')
     await writeFile(file, '')
     const said = await startFailure({ ...(await loneNode(folder)), 'log.dirs': file })
-    expect(said).toContain('there is something in its place that is no folder')
+    expect(said).toContain('the path exists but is not a directory')
   })
 })
 
@@ -233,6 +233,6 @@ describe('beside a running broker', () => {
       'process.roles': 'broker',
       'controller.quorum.voters': voters
     })
-    await logged(lines, /Is this the folder of another cluster\?/)
+    await logged(lines, /Does this directory belong to another cluster\?/)
   })
 })

@@ -131,7 +131,7 @@ describe('gregor migrate', () => {
   }, 120_000)
 
   test('an empty folder cannot take its place', async () => {
-    expect(await failedStart('empty')).toContain('the folders of broker 3 were not')
+    expect(await failedStart('empty')).toContain('the directories of broker 3 were not')
   })
 
   test("its own folder can, and the follower is cut to its length, in Gregor's files only", async () => {

@@ -97,7 +97,7 @@ describe('a cluster under load', () => {
         .once('close', resolve)
         .resume()
     )
-    const refusal = /User:CN=alice, who is no node of this cluster/
+    const refusal = /User:CN=alice, which is not a node of this cluster/
     await until('broker 1 tells it', () => linesOf(1).some((line) => refusal.test(line)))
   })
 

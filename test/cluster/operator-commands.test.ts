@@ -58,7 +58,7 @@ describe('a broker is drained', () => {
     await json(['topics', 'create', 'triples', '-p', '1', '-r', '3'])
     const refused = await failure(['brokers', 'drain', '3'])
     expect(refused.message).toMatch(
-      /^gregor: Broker 3 cannot give away 1 of its replicas: triples-0 .* start another broker/
+      /^gregor: Broker 3 cannot move 1 of its replicas to other brokers: triples-0 .* start another broker/
     )
     await json(['topics', 'delete', 'pairs', 'triples'])
   })

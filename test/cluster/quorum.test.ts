@@ -119,9 +119,9 @@ describe('a broker whose data folder is gone', () => {
     [
       'is gone',
       (folder: string) => rm(folder, { recursive: true }),
-      /is missing, although node 2 has taken part in the quorum/
+      /is missing, although node 2 has been a member of the quorum/
     ],
-    ['has a flipped bit', flipBit, /lacks data that was written to it|ends before what was durable/]
+    ['has a flipped bit', flipBit, /is missing data that was written to it|has lost durable data at its end/]
   ])(
     'of which only the metadata log %s, joins anew with the records that it has',
     async (_, damage, says) => {

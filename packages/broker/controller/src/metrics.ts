@@ -10,32 +10,32 @@ export const controllerMetrics = defineMetrics({
   activeBrokers: {
     name: 'kafka_controller_kafkacontroller_activebrokercount',
     type: 'gauge',
-    help: 'Unfenced brokers. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of unfenced brokers. Every node reports this from its own metadata, so use the maximum.'
   },
   fencedBrokers: {
     name: 'kafka_controller_kafkacontroller_fencedbrokercount',
     type: 'gauge',
-    help: 'Fenced brokers. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of fenced brokers. Every node reports this from its own metadata, so use the maximum.'
   },
   topics: {
     name: 'kafka_controller_kafkacontroller_globaltopiccount',
     type: 'gauge',
-    help: 'Topics of the cluster. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of topics in the cluster. Every node reports this from its own metadata, so use the maximum.'
   },
   partitions: {
     name: 'kafka_controller_kafkacontroller_globalpartitioncount',
     type: 'gauge',
-    help: 'Partitions of the cluster. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of partitions in the cluster. Every node reports this from its own metadata, so use the maximum.'
   },
   offlinePartitions: {
     name: 'kafka_controller_kafkacontroller_offlinepartitionscount',
     type: 'gauge',
-    help: 'Partitions without a leader. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of partitions without a leader. Every node reports this from its own metadata, so use the maximum.'
   },
   preferredImbalance: {
     name: 'kafka_controller_kafkacontroller_preferredreplicaimbalancecount',
     type: 'gauge',
-    help: 'Partitions whose leader is not the preferred replica. Every node reports it from its own metadata: use the maximum.'
+    help: 'Number of partitions whose leader is not the preferred replica. Every node reports this from its own metadata, so use the maximum.'
   },
   appliedIndex: {
     name: 'kafka_controller_kafkacontroller_lastappliedrecordoffset',
@@ -50,7 +50,7 @@ export const controllerMetrics = defineMetrics({
   metadataErrors: {
     name: 'kafka_controller_kafkacontroller_metadataerrorcount',
     type: 'gauge',
-    help: 'Always 0: a node that cannot apply metadata stops.'
+    help: 'Always 0, because a node stops if it cannot apply metadata.'
   },
   brokerAppliedIndex: {
     name: 'kafka_server_broker_metadata_metrics_last_applied_record_offset',
@@ -60,28 +60,32 @@ export const controllerMetrics = defineMetrics({
   elections: {
     name: 'kafka_controller_kafkacontroller_newactivecontrollerscount',
     type: 'counter',
-    help: 'Changes of the leader of the quorum that this node has seen.'
+    help: 'Number of quorum leader changes that this node has seen.'
   },
   uncleanElections: {
     name: 'kafka_controller_controllerstats_uncleanleaderelections_total',
     type: 'counter',
-    help: 'Leaders that this node, as the active controller, elected from outside the in-sync and eligible replicas: acknowledged records may be lost.'
+    help: 'Unclean leader elections by this node as the active controller, that is, from outside the in-sync and eligible replicas. Acknowledged records may have been lost.'
   },
   eligibleElections: {
     name: 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total',
     type: 'counter',
-    help: 'Leaders that this node, as the active controller, elected from the eligible replicas because none was in sync (KIP-966).'
+    help: 'Leader elections by this node as the active controller that chose an eligible leader replica because the ISR was empty (KIP-966).'
   },
-  raftEpoch: { name: 'kafka_server_raft_metrics_current_epoch', type: 'gauge', help: 'Term of the quorum.' },
+  raftEpoch: {
+    name: 'kafka_server_raft_metrics_current_epoch',
+    type: 'gauge',
+    help: 'Current Raft term of the quorum.'
+  },
   raftLeader: {
     name: 'kafka_server_raft_metrics_current_leader',
     type: 'gauge',
-    help: 'Node that leads the quorum; -1 = unknown.'
+    help: 'Id of the quorum leader, or -1 if it is unknown.'
   },
   raftVote: {
     name: 'kafka_server_raft_metrics_current_vote',
     type: 'gauge',
-    help: 'Node for which this one voted in the current term; -1 = none.'
+    help: 'Id of the node that this node voted for in the current term, or -1 if it has not voted.'
   },
   raftState: {
     name: 'kafka_server_raft_metrics_current_state_info',
@@ -102,22 +106,22 @@ export const controllerMetrics = defineMetrics({
   raftVoters: {
     name: 'kafka_server_raft_metrics_number_of_voters',
     type: 'gauge',
-    help: 'Voters of the quorum.'
+    help: 'Number of voters in the quorum.'
   },
   raftObservers: {
     name: 'kafka_server_raft_metrics_number_of_observers',
     type: 'gauge',
-    help: 'Nodes that follow the quorum without voting.'
+    help: 'Number of nodes that follow the quorum without voting.'
   },
   commitLatencyAverage: {
     name: 'kafka_server_raft_metrics_commit_latency_avg',
     type: 'gauge',
-    help: 'Recent average time in milliseconds to commit a change of the metadata, on the active controller.'
+    help: 'Recent average time in milliseconds to commit a metadata change, on the active controller.'
   },
   commitLatencyMax: {
     name: 'kafka_server_raft_metrics_commit_latency_max',
     type: 'gauge',
-    help: 'Recent maximum time in milliseconds to commit a change of the metadata, on the active controller.'
+    help: 'Recent maximum time in milliseconds to commit a metadata change, on the active controller.'
   },
   appendRate: {
     name: 'kafka_server_raft_metrics_append_records_rate',
@@ -132,18 +136,18 @@ export const controllerMetrics = defineMetrics({
   raftMemberLag: {
     name: 'gregor_raft_member_lag_entries',
     type: 'gauge',
-    help: 'Entries of the metadata log that a member still lacks; reported by the leader of the quorum, 0 on other nodes.',
+    help: 'Number of metadata log entries by which a member lags. Reported by the quorum leader; 0 on other nodes.',
     labels: ['member']
   },
   metadataLogLosses: {
     name: 'gregor_metadata_log_losses_total',
     type: 'counter',
-    help: 'Starts at which this node found its metadata log damaged or missing and joined the quorum again.'
+    help: 'Number of times this node found its metadata log damaged or missing at startup and rejoined the quorum.'
   },
   raftWriteSeconds: {
     name: 'gregor_raft_write_seconds',
     type: 'histogram',
-    help: 'Seconds for a write to the metadata log on disk, including its sync.',
+    help: 'Duration in seconds of a write to the metadata log, including the sync to disk.',
     buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
   },
   fencings: {
@@ -154,7 +158,7 @@ export const controllerMetrics = defineMetrics({
   operationSeconds: {
     name: 'gregor_controller_operation_seconds',
     type: 'histogram',
-    help: 'Seconds from a request to the active controller to its response, which comes after the commit.',
+    help: 'Time in seconds that the active controller takes to respond to a request, including the commit.',
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5]
   }
 })

@@ -53,7 +53,7 @@ const FUTURE_ID_LENGTH = 32
 /** Returns `topic-partition`. Topic names are validated earlier, but nothing else may ever reach a path. */
 export function partitionFolder(topic: string, partition: number): string {
   const legal = LEGAL_TOPIC.test(topic) && topic !== '.' && topic !== '..' && topic.length <= 249
-  invariant(legal && Number.isInteger(partition) && partition >= 0, 'not the name of a partition', { topic, partition })
+  invariant(legal && Number.isInteger(partition) && partition >= 0, 'not a valid partition name', { topic, partition })
   return `${topic}-${partition}`
 }
 

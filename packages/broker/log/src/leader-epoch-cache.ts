@@ -30,7 +30,10 @@ export class LeaderEpochCache {
    * Records that `epoch` begins at `startOffset`, and drops entries that contradict it. Returns whether anything changed.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
-    invariant(epoch >= 0 && startOffset >= 0, 'an epoch and its start are not negative', { epoch, startOffset })
+    invariant(epoch >= 0 && startOffset >= 0, 'an epoch and its start offset must not be negative', {
+      epoch,
+      startOffset
+    })
     const latest = this.#entries.at(-1)
     if (latest !== undefined && latest.epoch === epoch && latest.startOffset <= startOffset) return false
     while (this.#entries.length > 0 && contradicts(this.#entries.at(-1)!, epoch, startOffset)) this.#entries.pop()

@@ -99,9 +99,9 @@ export class LogFiles {
       this.#state.failure = cause
       logger.error(fields, 'the log is damaged and is no longer served')
     } else {
-      const message = `the disk failed under ${logName(this.#state)}: ${cause.message}`
+      const message = `disk failure in ${logName(this.#state)}: ${cause.message}`
       this.#state.failure = new LogUnusableError(message, { cause })
-      logger.error(fields, 'the log failed and refuses appends until a restart')
+      logger.error(fields, 'the log failed and rejects appends until a restart')
     }
     this.#log.failed()
   }

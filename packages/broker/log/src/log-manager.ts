@@ -248,7 +248,7 @@ class FileLogManager implements LogManager {
       if (endOffset === undefined || isNew) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
-        'the directory of a log that had records is missing, so the log starts empty. Records that no other replica or bucket has are lost. If that was not intended, stop the broker and put the directory back'
+        'the directory of a log that had records is missing, so the log starts empty. Records that are not on another replica or in the bucket are lost. If this was unintended, stop the broker and restore the directory'
       )
     }
   }

@@ -7,7 +7,7 @@ export const logMetrics = defineMetrics({
   size: {
     name: 'kafka_log_log_size',
     type: 'gauge',
-    help: 'Bytes of a partition on this broker.',
+    help: 'Size in bytes of a partition on this broker.',
     labels: partition
   },
   startOffset: {
@@ -19,53 +19,57 @@ export const logMetrics = defineMetrics({
   endOffset: {
     name: 'kafka_log_log_logendoffset',
     type: 'gauge',
-    help: 'Offset that the next record of a partition gets on this broker.',
+    help: 'Log end offset of a partition on this broker: the offset of the next record.',
     labels: partition
   },
   segments: {
     name: 'kafka_log_log_numlogsegments',
     type: 'gauge',
-    help: 'Segments of a partition on this broker.',
+    help: 'Number of segments of a partition on this broker.',
     labels: partition
   },
   flushSeconds: {
     name: 'gregor_log_flush_seconds',
     type: 'histogram',
-    help: 'Time from the write of a group of batches of one partition until it is durable.',
+    help: 'Time from writing a group of batches to a partition until they are durable.',
     buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
   },
   flushTime: {
     name: 'kafka_log_logflushstats_logflushrateandtimems',
     type: 'summary',
-    help: 'Milliseconds from the write of a group of batches of one partition until it is durable.'
+    help: 'Time in milliseconds from writing a group of batches to a partition until they are durable.'
   },
   journalCommits: {
     name: 'gregor_log_journal_commits_total',
     type: 'counter',
-    help: 'Syncs of the journals of log dirs: each makes the batches of many partitions durable at once.'
+    help: 'Number of journal syncs. Each sync makes the batches of many partitions in a log dir durable.'
   },
   journalBytes: {
     name: 'gregor_log_journal_bytes_total',
     type: 'counter',
     help: 'Bytes written to the journals of log dirs.'
   },
-  openFiles: { name: 'gregor_log_open_files', type: 'gauge', help: 'Files of logs that are open.' },
-  cacheBytes: { name: 'gregor_log_cache_bytes', type: 'gauge', help: 'Memory that holds the newest batches of logs.' },
+  openFiles: { name: 'gregor_log_open_files', type: 'gauge', help: 'Number of open log files.' },
+  cacheBytes: {
+    name: 'gregor_log_cache_bytes',
+    type: 'gauge',
+    help: 'Memory used to cache the newest batches of each log.'
+  },
   unwrittenBytes: {
     name: 'gregor_log_unwritten_bytes',
     type: 'gauge',
-    help: 'Bytes that were appended to logs and are not in their files yet.'
+    help: 'Bytes appended to logs but not yet written to their files.'
   },
   freeBytes: {
     name: 'gregor_log_dir_free_bytes',
     type: 'gauge',
-    help: 'Bytes that may still be written to the disk of a log dir.',
+    help: 'Free space in bytes on the disk of a log dir.',
     labels: ['dir']
   },
   dirShort: {
     name: 'gregor_log_dir_short',
     type: 'gauge',
-    help: '1 while a log dir has less free space than log.dir.reserved.bytes, and refuses records of producers.',
+    help: '1 while a log dir has less free space than log.dir.reserved.bytes and rejects produce requests.',
     labels: ['dir']
   },
   offlineDirs: {
@@ -82,17 +86,17 @@ export const logMetrics = defineMetrics({
   leftOut: {
     name: 'gregor_log_partitions_without_series',
     type: 'gauge',
-    help: 'Partitions without their own series, because of metrics.partitions.max.'
+    help: 'Number of partitions that have no per-partition series because of metrics.partitions.max.'
   },
   cleanerDirtiest: {
     name: 'kafka_log_logcleanermanager_max_dirty_percent',
     type: 'gauge',
-    help: 'Largest percentage of a compacted partition that is new since its last compaction.'
+    help: 'Highest percentage of dirty (not yet compacted) data in any compacted partition.'
   },
   cleanerIdle: {
     name: 'kafka_log_logcleanermanager_time_since_last_run_ms',
     type: 'gauge',
-    help: 'Milliseconds since the last look for logs to compact; 0 while no partition needs it.'
+    help: 'Milliseconds since the cleaner last checked for logs to compact; 0 while no partition needs compaction.'
   },
   cleanerFailures: {
     name: 'kafka_log_logcleanermanager_uncleanable_partitions_count',
@@ -103,17 +107,17 @@ export const logMetrics = defineMetrics({
   cleanerRecopied: {
     name: 'kafka_log_logcleaner_cleaner_recopy_percent',
     type: 'gauge',
-    help: 'Percentage of the bytes read by the last compaction that it had to write again.'
+    help: 'Percentage of the bytes read by the last compaction that had to be rewritten.'
   },
   failedLogs: {
     name: 'gregor_log_failed',
     type: 'gauge',
-    help: 'Logs whose disk failed, or that are damaged, since the start of the broker.'
+    help: 'Number of logs that had a disk failure or were found damaged since the broker started.'
   },
   damages: {
     name: 'gregor_log_damaged_batches_total',
     type: 'counter',
-    help: 'Damaged record batches that a start, a read or the scrub found, at most one per log.'
+    help: 'Damaged record batches found at startup, by a read or by the scrubber. At most one is counted per log.'
   },
   repairs: {
     name: 'gregor_log_repairs_total',
@@ -123,6 +127,6 @@ export const logMetrics = defineMetrics({
   scrubbedBytes: {
     name: 'gregor_log_scrubbed_bytes_total',
     type: 'counter',
-    help: 'Bytes of logs that the scrub has read to look for damage.'
+    help: 'Log bytes that the scrubber has read to check for damage.'
   }
 })

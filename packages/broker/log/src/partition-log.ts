@@ -206,7 +206,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       // A failure takes the log dir offline, which reports it.
       this.#saveGaps().catch(() => undefined)
       if (!isCompacted(this.#state.config)) {
-        const message = `${logName(this.#state)} is still saving that its offsets have gaps`
+        const message = `${logName(this.#state)} is still writing the marker for its offset gaps`
         return err({ code: ErrorCode.OFFSET_NOT_AVAILABLE, message })
       }
     }
@@ -248,7 +248,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     if (this.mayHaveGaps) return
     this.#services.logger.warn(
       { log: logName(this.#state), ...gap },
-      'offsets are missing in a log that this broker never compacted, and followers copy it as it is. If the topic was never compacted, these records are lost'
+      'offsets are missing in a log that this broker never compacted; followers will replicate it with the gaps. If the topic was never compacted, these records are lost'
     )
     await this.#saveGaps()
   }
@@ -360,7 +360,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setHighWatermark(offset: Offset): void {
     const state = this.#state
-    invariant(offset <= state.logEndOffset, 'the high watermark is within the log', { log: state.folder, offset })
+    invariant(offset <= state.logEndOffset, 'the high watermark must be within the log', { log: state.folder, offset })
     if (offset <= state.highWatermark) return
     state.highWatermark = offset
     this.#host.noteHighWatermark()

@@ -18,7 +18,7 @@ describe('folder names', () => {
   test.each(['', '.', '..', '../x', 'a/b', 'a\0b', 'ä', 'a b', 'x'.repeat(250)])(
     'never come from the topic %j',
     (topic) => {
-      expect(() => partitionFolder(topic, 0)).toThrow(/not the name of a partition/)
+      expect(() => partitionFolder(topic, 0)).toThrow(/not a valid partition name/)
     }
   )
 

@@ -200,7 +200,7 @@ describe('a log dir that fails', () => {
     fail('/c')
     append(logOf(logs, 2), ['lost'])
     await turns()
-    expect(failures).toEqual([expect.stringMatching(/^the log dir \/c is offline: .*; the metadata log is in it: /)])
+    expect(failures).toEqual([expect.stringMatching(/^the log dir \/c is offline: .*; it contains the metadata log: /)])
 
     const only = mounts()
     const single = await openLogs(only.disk, { folders: ['/b'], metadataFolder: '/elsewhere', onFailure })
@@ -232,7 +232,7 @@ describe('a start without a log dir', () => {
   test('goes on with the others, and says so', async () => {
     const { logs, lines } = await restarted(await stopped())
     expect(logs.offlineDirs).toEqual(['/b'])
-    expect(lines).toEqual([expect.stringContaining('warn a log dir cannot be used and is left out until a restart')])
+    expect(lines).toEqual([expect.stringContaining('warn a log dir cannot be used and is skipped until a restart')])
     expect(logs.found.map(({ partition: index }) => index)).toEqual([0, 2])
     expect(logs.cleanShutdown).toBe(false)
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])
@@ -387,7 +387,9 @@ describe('a log dir that is back', () => {
     for (const folder of found) await disk.makeDirectory(folder)
     const lines: string[] = []
     const logs = await openLogs(disk, { folders, logger: recording(lines) })
-    expect(lines).toEqual([expect.stringMatching(/^warn a log dir that was used is gone.*it was found empty once/)])
+    expect(lines).toEqual([
+      expect.stringMatching(/^warn a previously used log dir is gone.*it was found empty at a startup/)
+    ])
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
     expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
     await logs.close()
@@ -403,7 +405,7 @@ describe('a log dir that is back', () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     const fewer = await openLogs(disk, { folders: ['/a', '/c'] })
-    await expect(fewer.open(partition(1), smallLog)).rejects.toThrow('it is not in log.dirs any more')
+    await expect(fewer.open(partition(1), smallLog)).rejects.toThrow('it is no longer in log.dirs')
     const anew = await fewer.open(partition(1), smallLog, { isNew: true })
     append(anew, ['a', 'b'], { inEpoch: 2 })
     await fewer.close()

@@ -293,6 +293,6 @@ describe('a manager of log dirs', () => {
 
   test('refuses names that are no topic', async () => {
     const logs = await openLogs(memoryFileSystem())
-    await expect(logs.open({ ...orders, topic: '../x' }, smallLog)).rejects.toThrow(/not the name of a partition/)
+    await expect(logs.open({ ...orders, topic: '../x' }, smallLog)).rejects.toThrow(/not a valid partition name/)
   })
 })

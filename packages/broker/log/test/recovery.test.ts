@@ -100,7 +100,7 @@ describe('after a crash', () => {
       content[70]! ^= 1
     })
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
-    await expect(reopen(disk)).rejects.toThrow(/orders-0.*damaged.*position 0 of .*\.log.*move the folder away/)
+    await expect(reopen(disk)).rejects.toThrow(/orders-0.*damaged.*position 0 of .*\.log.*move the directory away/)
   })
 
   test('simulator seed 3723: whichever bit of a batch with good ones behind it is flipped, nothing is cut off', async () => {
@@ -156,7 +156,7 @@ describe('after a crash', () => {
   test('a missing segment keeps the log closed', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.remove((await filesOf(disk, '.log'))[1]!)
-    await expect(reopen(disk)).rejects.toThrow(/ends before offset .* and .* follows/)
+    await expect(reopen(disk)).rejects.toThrow(/ends before offset .*, but the next segment is /)
   })
 
   test('a log that ends before what was durable stays closed', async () => {

@@ -37,10 +37,16 @@ export const features: readonly Feature[] = [
     maxLevel: 1,
     firstLevel: 0,
     foundingLevel: 1,
-    adds: { 1: 'place groups and transactions as Kafka does' }
+    adds: { 1: 'assign groups and transactions to coordinators as Kafka does' }
   },
   /** Address ranges as the host of an ACL, KIP-1276. An earlier version would store a Deny for a range and not apply it. */
-  { name: 'gregor.acl.version', minLevel: 0, maxLevel: 1, firstLevel: 0, adds: { 1: 'apply ACLs for address ranges' } },
+  {
+    name: 'gregor.acl.version',
+    minLevel: 0,
+    maxLevel: 1,
+    firstLevel: 0,
+    adds: { 1: 'enforce ACLs for address ranges' }
+  },
   /** Gregor's own formats, of which Kafka's levels say nothing. */
   {
     name: 'gregor.version',
@@ -62,7 +68,7 @@ export const features: readonly Feature[] = [
     maxLevel: 2,
     firstLevel: 0,
     foundingLevel: 2,
-    adds: { 1: 'serve share groups', 2: 'write dead letters' }
+    adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
   },
   /**
    * Each end of a transaction bumps the producer's epoch, and leaders add partitions to transactions, KIP-890. Coordinators and
@@ -82,7 +88,7 @@ export const shareVersion: Feature = features.find(({ name }) => name === 'share
 
 /** What a client is told while `share.version` is 0. */
 export const shareGroupsAreOff =
-  'Share groups are off in this cluster (share.version is 0). When all brokers are upgraded, turn them on: gregor queue enable'
+  'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
 
 /** The levels of a feature that a node supports. */
 export interface LevelRange {

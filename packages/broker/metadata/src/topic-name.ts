@@ -20,7 +20,7 @@ export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`
   if (name.length > TOPIC_NAME_LENGTH_MAX) {
-    return `A topic name has at most ${TOPIC_NAME_LENGTH_MAX} characters, this one has ${name.length}`
+    return `A topic name can have at most ${TOPIC_NAME_LENGTH_MAX} characters, but this one has ${name.length}`
   }
   if (!/^[a-zA-Z0-9._-]+$/.test(name)) {
     return `Topic name ${JSON.stringify(name)} has characters other than letters, digits, ".", "_" and "-"`

@@ -167,7 +167,8 @@ export class Partition {
   /** The log of a partition that has a role, and therefore a log. */
   get openLog(): PartitionLog {
     // On the path of every append, so the fields are built only on failure.
-    if (this.log === undefined) invariant(false, 'the log of a partition with a role is open', { partition: this.name })
+    if (this.log === undefined)
+      invariant(false, 'the log of a leader or follower must be open', { partition: this.name })
     return this.log
   }
 
@@ -205,7 +206,7 @@ export class Partition {
    */
   leadOn(): void {
     const { role } = this.state
-    invariant(role.kind === 'leader', 'only a leader leads on', { partition: this.name })
+    invariant(role.kind === 'leader', 'only a leader can continue leading in a new epoch', { partition: this.name })
     this.#endSessions(role)
     this.becomeLeader()
   }
@@ -257,7 +258,7 @@ export class Partition {
   /** Appends a batch as leader, and has it pushed to the followers. The high watermark may already have passed it on return. */
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
-    if (leader === undefined) invariant(false, 'only a leader appends', { partition: this.name })
+    if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
     if (this.#hasAbsentFollowers(leader)) this.#ports.isrChecks.checkSoon(this)
     const lacking = request.acks === -1 ? this.explainMinIsr() : undefined
     if (lacking !== undefined) return err({ code: ErrorCode.NOT_ENOUGH_REPLICAS, message: lacking })
@@ -306,7 +307,7 @@ export class Partition {
     const offset = Offset(Math.min(leaderLogStartOffset, log.highWatermark))
     if (offset <= log.logStartOffset) return
     log.setLogStartOffset(offset).catch((error: unknown) => {
-      this.#ports.context.logger.error({ partition: this.name, offset, error }, 'Cannot move the start of a log')
+      this.#ports.context.logger.error({ partition: this.name, offset, error }, 'Cannot advance the log start offset')
     })
   }
 
@@ -344,7 +345,7 @@ export class Partition {
 
   /** Runs `work` on the log. The partition takes its next role only after that. */
   exclusively(work: () => Promise<void>): Promise<void> {
-    invariant(this.busy === undefined, 'one operation on a log at a time', { partition: this.name })
+    invariant(this.busy === undefined, 'only one operation may run on a log at a time', { partition: this.name })
     this.busy = work().finally(() => {
       this.busy = undefined
       if (this.log?.failure !== undefined) this.#ports.host.logFailed(this, this.log.failure)
@@ -426,7 +427,7 @@ export class Partition {
     log.setHighWatermark(end)
     if (!knew && leader.knowsCommitted(end)) {
       const fields = { partition: this.name, leaderEpoch: leader.leaderEpoch, highWatermark: end }
-      this.#ports.context.logger.debug(fields, 'Leader knows what is committed')
+      this.#ports.context.logger.debug(fields, 'The leader has established its high watermark')
     }
     this.committed.advance(end)
     for (const fetch of this.fetches) fetch.moved(this)
@@ -458,7 +459,7 @@ export class Partition {
     if (isLacking) return explainMinIsr(leader, { where: this.name, minInsyncReplicas, nowMs })
     if (this.isolation === undefined) return undefined
     const lost = lostAmong(this.#ports.context, leader, leader.isr.maximal)
-    return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller answers that could remove them`
+    return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller is reachable to remove them from the ISR`
   }
 
   /** As leader: whether another broker may lead by now, without this one knowing. */
@@ -511,7 +512,7 @@ export class Partition {
   /** The metadata has other replicas or another ISR, in the same leader epoch. */
   updateAssignmentAndIsr(): void {
     const { leader, metadata } = this
-    invariant(leader !== undefined, 'the ISR is of interest to a leader', { partition: this.name })
+    invariant(leader !== undefined, 'only a leader tracks the ISR', { partition: this.name })
     const from = leader.isr.current
     leader.applyMetadata(this.#leadership(), this.#position())
     // The active controller logs it for operators.
@@ -547,7 +548,10 @@ export class Partition {
   #submit(leader: LeaderState, proposal: IsrProposal | undefined): void {
     if (proposal === undefined) return
     const { context, alterPartition } = this.#ports
-    context.logger.debug({ partition: this.name, from: leader.isr.current, to: proposal.isr }, 'Asking for another ISR')
+    context.logger.debug(
+      { partition: this.name, from: leader.isr.current, to: proposal.isr },
+      'Requesting an ISR change'
+    )
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 

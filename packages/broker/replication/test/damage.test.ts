@@ -144,17 +144,17 @@ describe('a damaged replica', () => {
     expect((await valuesOf(cluster.log(last!))).length).toBe(5)
   })
 
-  test('that nobody can take the place of stays offline, and says so; nothing is thrown away', async () => {
+  test('that nobody can take the place of stays offline, and says so; no data is discarded', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)
-    const told = lines.filter((line) => line.includes('no other replica may lead its partition'))
-    expect(told).toEqual([expect.stringContaining('nothing is thrown away')])
+    const told = lines.filter((line) => line.includes('no other replica can lead its partition'))
+    expect(told).toEqual([expect.stringContaining('no data is discarded')])
     const refused = cluster.append(1, ['next'])
     await cluster.advance(60_000)
     expect(refused.outcome?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    expect(lines.filter((line) => line.includes('no other replica may lead its partition'))).toHaveLength(1)
+    expect(lines.filter((line) => line.includes('no other replica can lead its partition'))).toHaveLength(1)
     expect(await foldersOf(cluster, 1)).toEqual(['orders-0'])
 
     await cluster.kill(1)

@@ -122,7 +122,7 @@ describe('a leader comes back', () => {
     expect(cluster.append(1, ['b']).outcome).toMatchObject({
       errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
       errorMessage:
-        'orders-0 is offline on this broker: its log has records of epoch 0 already, so it must not lead in epoch 0'
+        'orders-0 is offline on this broker: its log already has records of epoch 0, so it must not lead in epoch 0'
     })
   })
 })

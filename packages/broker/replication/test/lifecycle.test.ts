@@ -94,7 +94,7 @@ describe('topics', () => {
     cluster.controller.removeTopic(topicId)
     await cluster.settle()
     await cluster.boot(3)
-    const strays = lines.filter((line) => line.startsWith('Logs on disk belong to no partition'))
+    const strays = lines.filter((line) => line.startsWith('Found logs on disk for partitions that are not assigned'))
     expect(strays).toEqual([expect.stringContaining('"examples":["orders-0"]')])
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })

@@ -136,7 +136,7 @@ describe('a broker that starts without one of its log dirs', () => {
     cluster.failDirs(1, '/b')
     await cluster.boot(1)
     await cluster.advance(60_000)
-    expect(lines.filter((line) => line.includes('no other replica may lead its partition'))).toHaveLength(2)
+    expect(lines.filter((line) => line.includes('no other replica can lead its partition'))).toHaveLength(2)
     expect(await partitionsIn(cluster, 1, '/a')).toEqual(partitions.filter((partition) => !inB.includes(partition)))
     await cluster.kill(1)
     cluster.failDirs(1)

@@ -59,7 +59,7 @@ describe('acks=all', () => {
     expect(refused.outcome).toMatchObject({
       errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
       errorMessage:
-        'orders-0: in-sync replicas are [1], min.insync.replicas is 2; broker 2 is out for 12 s (not connected), broker 3 is out for 12 s (not connected)'
+        'orders-0: in-sync replicas are [1], min.insync.replicas is 2; broker 2 has been out of sync for 12 s (not connected), broker 3 has been out of sync for 12 s (not connected)'
     })
     expect(cluster.log(1).logEndOffset).toBe(0)
   })
@@ -212,7 +212,7 @@ describe('acks=1', () => {
     const appended = cluster.append(1, ['a'], { acks: 1, timeoutMs: 500 })
     await cluster.advance(600)
     expect(appended.outcome?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
-    expect(appended.outcome?.errorMessage).toContain('the disk of the leader did not confirm')
+    expect(appended.outcome?.errorMessage).toContain("the leader's disk did not confirm")
   })
 })
 

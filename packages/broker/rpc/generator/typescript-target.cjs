@@ -155,7 +155,7 @@ const emitCodec = ({ name }) =>
 
 function emitEnum({ name, comment: text, values }) {
   const members = Object.entries(values).map(([key, value]) => `  ${key}: ${value}`)
-  return `${comment(text)}export const ${name} = {\n${members.join(',\n')}\n} as const\n/** Any number: a newer peer may know more. */\nexport type ${name} = number\n`
+  return `${comment(text)}export const ${name} = {\n${members.join(',\n')}\n} as const\n/** Any number, because a newer peer may send additional values. */\nexport type ${name} = number\n`
 }
 
 function emitService(service) {

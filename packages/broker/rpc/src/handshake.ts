@@ -48,7 +48,7 @@ function parseNodeId(text: string | undefined): number | undefined {
  */
 export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentity): Result<PeerIdentity, string> {
   if (greeting === undefined)
-    return err(`node ${self.nodeId} received no valid greeting: the caller is not a Gregor node`)
+    return err(`node ${self.nodeId} received no valid handshake: the caller is not a Gregor node`)
   const { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId } = greeting
   const own = self.clusterId()
   if (clusterId !== '' && own !== '' && clusterId !== own) {
@@ -59,8 +59,8 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   }
   if (toNodeId !== self.nodeId && toNodeId !== ANY_NODE) {
     return err(
-      `node ${fromNodeId} looks for node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
-        `unless DNS is about to catch up, correct that node's address in controller.quorum.voters or its advertised listener`
+      `node ${fromNodeId} expected node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
+        `unless a DNS update is still propagating, correct that node's address in controller.quorum.voters or its advertised listener`
     )
   }
   if (fromNodeId === self.nodeId && incarnationId !== self.incarnationId) {

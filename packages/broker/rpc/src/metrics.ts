@@ -11,7 +11,7 @@ export const rpcMetrics = defineMetrics({
   receivedBytes: {
     name: 'gregor_rpc_received_bytes_total',
     type: 'counter',
-    help: 'Bytes of messages received from peers, without framing.',
+    help: 'Bytes of messages received from peers, excluding framing.',
     labels: ['method']
   },
   streams: {
@@ -29,19 +29,19 @@ export const rpcMetrics = defineMetrics({
   windowFull: {
     name: 'gregor_rpc_window_full_total',
     type: 'counter',
-    help: 'Messages after which the send window of their stream was full.',
+    help: 'Number of times a message filled the send window of its stream.',
     labels: ['method']
   },
   refusedConnections: {
     name: 'gregor_rpc_refused_connections_total',
     type: 'counter',
-    help: 'Connections whose other end did not prove to be a node of this cluster, by reason.',
+    help: 'Connections whose remote end failed to authenticate as a node of this cluster, by reason.',
     labels: ['reason']
   },
   callSeconds: {
     name: 'gregor_rpc_call_duration_seconds',
     type: 'histogram',
-    help: 'Seconds from a call to a peer until its response or failure.',
+    help: 'Duration in seconds of a call to a peer, until it returns or fails.',
     labels: ['method'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
   }

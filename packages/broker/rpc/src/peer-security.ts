@@ -21,16 +21,16 @@ export function whyNoNode({ tls, nodes }: PeerSecurity, user: string): string | 
   if (nodes === undefined || nodes.has(`User:${user}`)) return undefined
   const own = tls.userOf(tls.certificate)
   if (own.ok && own.value === user) return undefined
-  return `showed the certificate of User:${printable(user)}, who is no node of this cluster: if it is one, add that name to super.users`
+  return `presented the certificate of User:${printable(user)}, which is not a node of this cluster: if it should be, add that name to super.users`
 }
 
 /** Why this node does not speak with the one that it has connected to; undefined = it does. */
 export function whyNotThere(security: PeerSecurity, certificate: X509Certificate, host: string): string | undefined {
   const user = security.tls.userOf(certificate)
-  if (!user.ok) return `showed a certificate without a user here: ${user.error}`
+  if (!user.ok) return `presented a certificate that maps to no user on this node: ${user.error}`
   if (security.checksHost && !isForHost(certificate, host)) {
     const names = certificate.subjectAltName ?? 'no subject alternative name'
-    return `showed a certificate that is not for the host ${host} (${names}): have one issued for it, or set ssl.endpoint.identification.algorithm to nothing`
+    return `presented a certificate that is not valid for the host ${host} (${names}): issue a certificate for that host, or set ssl.endpoint.identification.algorithm to an empty string`
   }
   return whyNoNode(security, user.value)
 }
@@ -50,15 +50,15 @@ export function whyRefusedByNodes(
   // Node's types have no undefined, which stands for no limit.
   const usages = certificate!.keyUsage as readonly string[] | undefined
   if (usages?.includes(clientAuth) === false) {
-    return 'it is made for servers only, but nodes also show it when they connect: have one issued with the extended key usage clientAuth, too'
+    return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue one that also has the extended key usage clientAuth'
   }
   const isTrusted = own!.chain.some((link) =>
     trusted.some((one) => one.raw.equals(link.raw) || (link.checkIssued(one) && link.verify(one.publicKey)))
   )
-  if (!isTrusted) return 'ssl.truststore.location does not have its issuer: first add that at all nodes'
+  if (!isTrusted) return 'ssl.truststore.location does not contain its issuer: add the issuer on all nodes first'
   const [user, before] = [tls.userOf(certificate!), tls.userOf(tls.certificate)]
   if (!user.ok) return user.error
   if (nodes === undefined || nodes.has(`User:${user.value}`) || (before.ok && before.value === user.value))
     return undefined
-  return `super.users does not have User:${user.value}: first add that name at all nodes`
+  return `super.users does not contain User:${user.value}: add that name on all nodes first`
 }

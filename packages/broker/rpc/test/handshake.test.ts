@@ -42,7 +42,7 @@ describe('the greeting', () => {
     expect(parsed).toBeUndefined()
     expect(checkGreeting(parsed, self)).toMatchObject({
       ok: false,
-      error: expect.stringContaining('no valid greeting')
+      error: expect.stringContaining('no valid handshake')
     })
   })
 })

@@ -19,7 +19,7 @@ export function encodeConfChange(change: ConfChange): Uint8Array {
 export function decodeConfChange(data: Uint8Array): ConfChange {
   if (data.byteLength === 0) return leaveJoint
   const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(data))
-  if (!isConfChange(value)) throw new Error('a config entry of the Raft log holds no membership change')
+  if (!isConfChange(value)) throw new Error('a config entry of the Raft log contains no membership change')
   return value
 }
 

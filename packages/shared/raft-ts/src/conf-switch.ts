@@ -19,7 +19,11 @@ function applied(
   { index, change }: { readonly index: number; readonly change: ConfChange }
 ): ConfState {
   const changed = changedConf(conf, change)
-  invariant(typeof changed !== 'string', 'a committed membership change does not fit', { index, change, conf, changed })
+  invariant(
+    typeof changed !== 'string',
+    'a committed membership change cannot be applied to the current configuration',
+    { index, change, conf, changed }
+  )
   return changed
 }
 

@@ -64,11 +64,11 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
   }
   for (const [name, value] of Object.entries(resolved)) {
     if (typeof value === 'number' && name !== 'id' && !(Number.isSafeInteger(value) && value > 0)) {
-      throw new RangeError(`${name} is ${value}: give a whole number above 0`)
+      throw new RangeError(`${name} is ${value}: expected a positive integer`)
     }
   }
   if (!Number.isSafeInteger(config.id) || config.id < 0)
-    throw new RangeError(`id is ${config.id}: give a whole number of at least 0`)
+    throw new RangeError(`id is ${config.id}: expected a non-negative integer`)
   if (resolved.electionTicks <= resolved.heartbeatTicks) {
     throw new RangeError(
       `electionTicks (${resolved.electionTicks}) must be above heartbeatTicks (${resolved.heartbeatTicks})`

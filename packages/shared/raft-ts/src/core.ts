@@ -86,7 +86,7 @@ export interface Core {
 /** Puts a message on its way: at once, or behind the writes that it depends on. */
 export function send(core: Core, outgoing: Outgoing): void {
   const message: RaftMessage = { ...outgoing, from: core.id, term: outgoing.term ?? core.term }
-  invariant(message.to !== core.id, 'a message to oneself', { type: message.type })
+  invariant(message.to !== core.id, 'a member must not send a message to itself', { type: message.type })
   if (mayLeaveNow(core, message)) core.messages.push(message)
   else core.messagesAfterPersist.push(message)
 }

@@ -59,7 +59,7 @@ export class MemoryLog implements LogStorage {
   }
 
   entries(from: number, to: number, bytesMax: number): readonly Entry[] {
-    invariant(from >= this.firstIndex() && to <= this.lastIndex() + 1, 'entries outside of the log', {
+    invariant(from >= this.firstIndex() && to <= this.lastIndex() + 1, 'the requested entries are outside the log', {
       from,
       to,
       firstIndex: this.firstIndex(),
@@ -95,7 +95,7 @@ export class MemoryLog implements LogStorage {
     )
     this.kept.length = first.index - this.firstIndex()
     for (const entry of entries) {
-      invariant(entry.index === this.lastIndex() + 1, 'entries with a gap', {
+      invariant(entry.index === this.lastIndex() + 1, 'the appended entries are not contiguous', {
         index: entry.index,
         after: this.lastIndex()
       })
@@ -119,10 +119,14 @@ export class MemoryLog implements LogStorage {
     if (snapshot.index <= this.latest.index) return
     const index = Math.max(snapshot.index - keepEntries, this.before.index)
     const term = this.term(index)
-    invariant(term !== undefined && this.term(snapshot.index) === snapshot.term, 'the snapshot is not of this log', {
-      index: snapshot.index,
-      term: snapshot.term
-    })
+    invariant(
+      term !== undefined && this.term(snapshot.index) === snapshot.term,
+      'the snapshot does not match this log',
+      {
+        index: snapshot.index,
+        term: snapshot.term
+      }
+    )
     this.kept = this.kept.slice(index - this.before.index)
     this.before = { index, term }
     this.latest = snapshot

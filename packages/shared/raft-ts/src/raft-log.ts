@@ -129,13 +129,18 @@ export class RaftLog {
   /** Moves the commit index, never back (R8). */
   commitTo(index: number): void {
     if (index <= this.committed) return
-    invariant(index <= this.lastIndex(), 'commits what the log does not have', { index, lastIndex: this.lastIndex() })
+    invariant(index <= this.lastIndex(), 'the commit index is beyond the end of the log', {
+      index,
+      lastIndex: this.lastIndex()
+    })
     this.committed = index
   }
 
   /** A snapshot takes the place of the whole log; its write brings the state machine there too. */
   restore(snapshot: Snapshot): void {
-    invariant(snapshot.index > this.committed, 'a snapshot would take the log back', { index: snapshot.index })
+    invariant(snapshot.index > this.committed, 'the snapshot is not ahead of the commit index', {
+      index: snapshot.index
+    })
     this.unstable.restore(snapshot, this.committed)
     this.committed = snapshot.index
     this.handedOut = snapshot.index
@@ -170,7 +175,10 @@ export class RaftLog {
   }
 
   appliedTo(index: number): void {
-    invariant(index <= this.handedOut, 'applied what was not handed out', { index, handedOut: this.handedOut })
+    invariant(index <= this.handedOut, 'the applied index is beyond the entries handed out', {
+      index,
+      handedOut: this.handedOut
+    })
     this.applied = Math.max(this.applied, index)
     this.applying.freeUpTo(index)
   }
@@ -180,7 +188,7 @@ export class RaftLog {
     const found: Entry[] = []
     for (let at = from; at < to;) {
       const entries = this.slice(at, to, SCAN_BYTES_MAX)
-      invariant(entries.length > 0, 'the storage view shows no entries where there are some', { from: at, to })
+      invariant(entries.length > 0, 'the storage returned no entries for a non-empty range', { from: at, to })
       for (const entry of entries) if (entry.kind === 'config') found.push(entry)
       at += entries.length
     }

@@ -95,7 +95,7 @@ export class RaftNode {
    * drivers that see signs of life come late, since the machine or the network is slow. It may change at any time.
    */
   setPatience(factor: number): void {
-    invariant(factor >= 1, 'patience shortens no timeout', { factor })
+    invariant(factor >= 1, 'the election timeout factor must be at least 1', { factor })
     this.core.patience = factor
   }
 

@@ -13,7 +13,7 @@ const noData = new Uint8Array(0)
 
 /** What all changes of role begin with. A vote belongs to its term: a new term has none (R6). */
 function enterTerm(core: Core, term: number): void {
-  invariant(term >= core.term, 'the term would go back', { from: core.term, to: term })
+  invariant(term >= core.term, 'the term must not decrease', { from: core.term, to: term })
   if (term > core.term) {
     core.term = term
     core.vote = noNode
@@ -39,14 +39,14 @@ export function becomeFollower(core: Core, term: number, leaderId: NodeId): void
 
 /** Asks who would vote for it, without touching term and vote (thesis §9.6). */
 export function becomePreCandidate(core: Core): void {
-  invariant(core.state.role !== 'leader', 'a leader campaigns', { id: core.id })
+  invariant(core.state.role !== 'leader', 'a leader must not start an election', { id: core.id })
   enterTerm(core, core.term)
   core.state = { role: 'preCandidate', votes: new Map([[core.id, true]]) }
 }
 
 /** Opens a term and votes for itself; its own vote counts once it is durable. */
 export function becomeCandidate(core: Core): void {
-  invariant(core.state.role !== 'leader', 'a leader campaigns', { id: core.id })
+  invariant(core.state.role !== 'leader', 'a leader must not start an election', { id: core.id })
   enterTerm(core, core.term + 1)
   core.vote = core.id
   core.state = { role: 'candidate', votes: new Map() }
@@ -54,10 +54,10 @@ export function becomeCandidate(core: Core): void {
 
 /** Leads: opens its term with an empty entry, by which it commits what earlier leaders left (Raft §5.4.2, §8). */
 export function becomeLeader(core: Core): void {
-  invariant(core.state.role === 'candidate', 'leads without an election', { role: core.state.role })
+  invariant(core.state.role === 'candidate', 'only a candidate can become leader', { role: core.state.role })
   invariant(
     core.durableVote.term === core.term && core.durableVote.vote === core.id,
-    'leads on a vote that may be lost'
+    'a candidate must persist its vote before it becomes leader'
   )
   enterTerm(core, core.term)
   core.leaderId = core.id

@@ -59,7 +59,7 @@ function startIndexes(
   const lastIndex = storage.lastIndex()
   const applied = Math.max(appliedBefore ?? 0, confStateIndex)
   const known = Math.max(hardState.commit, applied)
-  invariant(known <= lastIndex, 'the log has lost entries that were committed: restore this member from the others', {
+  invariant(known <= lastIndex, 'the log has lost committed entries: restore this member from the other members', {
     committed: known,
     lastIndex
   })
@@ -69,7 +69,7 @@ function startIndexes(
 }
 
 function checkTerms(log: RaftLog, { hardState }: InitialState): void {
-  invariant(log.lastTerm() <= hardState.term, 'the log is of a later term than the saved state: the state was lost', {
+  invariant(log.lastTerm() <= hardState.term, 'the log has a later term than the saved state: the state was lost', {
     lastTerm: log.lastTerm(),
     term: hardState.term
   })

@@ -46,7 +46,11 @@ export class Unstable {
   }
 
   private truncateFrom(index: number): void {
-    invariant(this.snapshot === undefined || index > this.snapshot.index, 'truncates into a snapshot', { index })
+    invariant(
+      this.snapshot === undefined || index > this.snapshot.index,
+      'cannot truncate entries that are covered by a snapshot',
+      { index }
+    )
     this.entries.length = Math.max(0, index - this.offset)
     this.offset = Math.min(this.offset, index)
     this.durable = Math.min(this.durable, index - 1)

@@ -120,6 +120,6 @@ describe('a membership change', () => {
     '{"transition":"auto","steps":[{"type":"addVoter","id":-1}]}',
     '{"transition":"x","steps":[]}'
   ])('is not read from %s', (text) => {
-    expect(() => decodeConfChange(new TextEncoder().encode(text))).toThrow('holds no membership change')
+    expect(() => decodeConfChange(new TextEncoder().encode(text))).toThrow('contains no membership change')
   })
 })

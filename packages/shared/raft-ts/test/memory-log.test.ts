@@ -26,7 +26,7 @@ describe('a MemoryLog', () => {
   test('takes no gaps', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1]) })
     expect(() => log.append(entriesOf([1], 4))).toThrow('gap')
-    expect(() => log.append([...entriesOf([1], 2), ...entriesOf([1], 5)])).toThrow('gap')
+    expect(() => log.append([...entriesOf([1], 2), ...entriesOf([1], 5)])).toThrow('not contiguous')
     expect(() => log.append(entriesOf([1], 0))).toThrow('gap')
   })
 
@@ -45,7 +45,7 @@ describe('a MemoryLog', () => {
     expect(log.snapshot()).toEqual(snapshotAt(4, 2))
     log.compact({ snapshot: snapshotAt(3, 1) })
     expect(log.snapshot().index).toBe(4)
-    expect(() => log.compact({ snapshot: snapshotAt(5, 3) })).toThrow('not of this log')
+    expect(() => log.compact({ snapshot: snapshotAt(5, 3) })).toThrow('does not match this log')
   })
 
   test('is filled again from a snapshot and entries that begin before, at or after its end', () => {

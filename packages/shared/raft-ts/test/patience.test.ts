@@ -35,6 +35,6 @@ describe('with patience of 3, for signs of life that come late', () => {
   })
 })
 
-test('patience shortens no timeout', () => {
-  expect(() => new LoneMember().node.setPatience(0.5)).toThrow('patience shortens no timeout')
+test('the election timeout factor must be at least 1', () => {
+  expect(() => new LoneMember().node.setPatience(0.5)).toThrow('the election timeout factor must be at least 1')
 })

@@ -209,13 +209,13 @@ describe('a member that restarts', () => {
       hardState: { term: 2, vote: 1, commit: 5 },
       entries: entriesOf([2])
     })
-    expect(() => new RaftNode({ id: 1, log: lost, random: () => 0 })).toThrow('lost entries that were committed')
+    expect(() => new RaftNode({ id: 1, log: lost, random: () => 0 })).toThrow('lost committed entries')
     const old = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 1, vote: 1, commit: 1 },
       entries: entriesOf([2])
     })
-    expect(() => new RaftNode({ id: 1, log: old, random: () => 0 })).toThrow('of a later term')
+    expect(() => new RaftNode({ id: 1, log: old, random: () => 0 })).toThrow('has a later term')
   })
 })
 

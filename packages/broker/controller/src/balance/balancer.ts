@@ -145,7 +145,7 @@ export class Balancer {
 
   async #obstacle(): Promise<string | undefined> {
     const { active, clock } = this.#options
-    if (this.#ledger.hasForeign(this.#image)) return 'partitions move that someone else has told to'
+    if (this.#ledger.hasForeign(this.#image)) return 'a manual reassignment is in progress'
     return this.#inTurns(balanceObstacle(active.core.state, clock.monotonicMs()))
   }
 
@@ -226,10 +226,7 @@ export class Balancer {
     )
     if (lost.length === 0) return
     this.#isStale = true
-    logger.info(
-      { partitions: lost.length },
-      'moving replicas elsewhere, since the brokers that were to get them are gone'
-    )
+    logger.info({ partitions: lost.length }, 'moving replicas to other brokers because their target brokers are gone')
     const topics = lost.map(({ topic, partition }) => ({
       name: topic,
       partitions: [{ partitionIndex: partition, replicas: null }]
@@ -262,7 +259,7 @@ export class Balancer {
     const accepted = await this.#reassign(changes)
     for (const { partition } of changes) this.#ledger.end(keyOf(partition))
     const topicPartitions = changes.map(({ partition: { topic, partition } }) => ({ topic, partitions: [partition] }))
-    this.#options.logger.info({ partitions: changes.length }, 'giving partitions other leaders')
+    this.#options.logger.info({ partitions: changes.length }, 'changing partition leaders')
     await this.#options.active.run(electLeaders({ electionType: 0, topicPartitions, timeoutMs: 0 }))
     return accepted
   }
@@ -283,7 +280,10 @@ export class Balancer {
       accepted--
       this.#ledger.end(keyOf(partition))
       const error = answer === undefined ? 'no answer' : (answer.errorMessage ?? errorInfo(answer.errorCode ?? 0).name)
-      this.#options.logger.warn({ topic: partition.topic, partition: partition.partition, error }, 'a replica stays')
+      this.#options.logger.warn(
+        { topic: partition.topic, partition: partition.partition, error },
+        'a replica move was rejected'
+      )
     }
     return accepted
   }
@@ -303,7 +303,7 @@ export class Balancer {
             this.#image.topicByName(topic)?.partitions[partition]?.leader === id
           this.#options.active.core.state.loads.note(id, { dirs, nowMs: clock.monotonicMs() }, leads)
         } catch (error) {
-          logger.debug({ broker: id, error }, 'A broker does not tell the sizes of its replicas')
+          logger.debug({ broker: id, error }, 'A broker did not report its replica sizes')
         }
       })
     )

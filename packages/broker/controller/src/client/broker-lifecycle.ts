@@ -205,19 +205,19 @@ export class BrokerSession implements BrokerLifecycle {
     const seconds = (Math.abs(skew.aheadMs) / 1_000).toFixed(1)
     logger.warn(
       { controller: this.#controller, ...skew },
-      `the clock of this host is ${seconds} s ${skew.aheadMs > 0 ? 'ahead of' : 'behind'} that of controller ${this.#controller}: synchronize both with NTP. Timestamps, retention and lags in time are wrong by the same amount`
+      `the clock of this host is ${seconds} s ${skew.aheadMs > 0 ? 'ahead of' : 'behind'} that of controller ${this.#controller}: synchronize both with NTP. Timestamps, retention and time lag are off by the same amount`
     )
   }
 
   #refused({ errorCode, errorMessage }: Refused): void {
     if (errorCode === ErrorCode.NOT_CONTROLLER) return
     if (lastingRefusals.has(errorCode)) {
-      this.#options.logger.error({ errorCode }, `the controller refuses this broker: ${errorMessage}`)
+      this.#options.logger.error({ errorCode }, `the controller rejected this broker: ${errorMessage}`)
       this.#refuse(new Error(errorMessage))
       this.#retryMs = REFUSED_RETRY_MS
       return
     }
-    this.#options.logger.warn({ errorCode }, `the controller refused: ${errorMessage}`)
+    this.#options.logger.warn({ errorCode }, `the controller rejected the request: ${errorMessage}`)
   }
 
   #heartbeat(): void {

@@ -174,7 +174,7 @@ class RetryingControllerClient implements ControllerClient {
         : `node ${controller} is not in the quorum`
     const change = leader.change(deadlineMs)
     try {
-      const moved = change.happened.then(() => `node ${controller} did not answer`)
+      const moved = change.happened.then(() => `node ${controller} did not respond`)
       const call = link.call(request(), { deadlineMs })
       // The promise that loses the race may reject, which must not end the process.
       call.catch(() => {})
@@ -198,14 +198,14 @@ interface Asking extends Pick<ForwardOptions, 'onSentAgain'> {
 function unavailable(what: string, timeoutMs: number, last: string): ControllerUnavailableError {
   const advice = 'is a majority of controller.quorum.voters running?'
   return new ControllerUnavailableError(
-    `${what}: no active controller answered within ${timeoutMs} ms (${last}); ${advice}`
+    `${what}: no active controller responded within ${timeoutMs} ms (${last}); ${advice}`
   )
 }
 
 /** The controller refused the request or could not handle it. */
 function refusedError(what: string, { errorCode, errorMessage }: CallResponse): ProtocolError {
   const { code, name } = errorInfo(errorCode)
-  return new ProtocolError(code, `${what} was refused by the active controller: ${errorMessage || name}`)
+  return new ProtocolError(code, `${what} was rejected by the active controller: ${errorMessage || name}`)
 }
 
 type WireOutcome = AlterPartitionResponse['partitions'][number]

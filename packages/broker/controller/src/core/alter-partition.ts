@@ -56,9 +56,10 @@ function requestProblem(state: ControllerState, request: AlterPartitionRequest):
     return refusal(ErrorCode.STALE_BROKER_EPOCH, `Broker ${brokerId} is not registered with epoch ${brokerEpoch}`)
   }
   const keys = new Set(changes.map(({ topicId, partition }) => `${topicId} ${partition}`))
-  if (keys.size < changes.length) return refusal(ErrorCode.INVALID_REQUEST, 'A partition is named twice')
+  if (keys.size < changes.length)
+    return refusal(ErrorCode.INVALID_REQUEST, 'The request contains a duplicate partition')
   if (changes.length <= REQUEST_RECORDS_MAX) return undefined
-  return refusal(ErrorCode.INVALID_REQUEST, `At most ${REQUEST_RECORDS_MAX} partitions change at a time`)
+  return refusal(ErrorCode.INVALID_REQUEST, `A request can change at most ${REQUEST_RECORDS_MAX} partitions`)
 }
 
 interface OneOutcome {

@@ -58,7 +58,7 @@ export function raiseFeature(
   const ability = feature.adds?.[level] ?? `use ${feature.name} ${level}`
   const problem =
     levels === undefined
-      ? `is not running, and nobody knows whether its version can ${ability}`
+      ? `is not running, so it is unknown whether its version can ${ability}`
       : `runs a version that cannot ${ability}`
   return refusal(ErrorCode.UNSUPPORTED_VERSION, `${node} ${problem}. ${remedy}`)
 }

@@ -23,12 +23,12 @@ export function wrongFolders(awaited: BrokerRegistration, run: KafkaRun | undefi
   const { id } = awaited
   const problem =
     run === undefined
-      ? `This cluster was taken over from Apache Kafka, but the folders of broker ${id} were not`
-      : `The folders of broker ${id} are not those with which it last ran in the Kafka cluster that was taken over: they are older, newer or of another cluster`
+      ? `This cluster was migrated from Apache Kafka, but the directories of broker ${id} were not`
+      : `The directories of broker ${id} are not the ones it last used in the migrated Kafka cluster: they are older, newer or belong to another cluster`
   return refusal(
     ErrorCode.INVALID_REGISTRATION,
-    `${problem}. Delete the folders that Gregor has used on that host, and run \`gregor migrate\` there on those of Kafka. ` +
-      `If they are lost, give up the broker: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\``
+    `${problem}. Delete the directories that Gregor has used on that host, and run \`gregor migrate\` there on Kafka's directories. ` +
+      `If they are lost, remove the broker: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\``
   )
 }
 

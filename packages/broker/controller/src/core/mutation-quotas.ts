@@ -118,7 +118,7 @@ export class MutationAllowance {
     if (waitMs === 0) return undefined
     this.#waitMs = waitMs
     if (!this.#isStrict) return undefined
-    const message = `The quota controller_mutation_rate is exceeded. Try again in ${waitMs} ms`
+    const message = `The controller_mutation_rate quota is exceeded. Try again in ${waitMs} ms`
     return { code: ErrorCode.THROTTLING_QUOTA_EXCEEDED, message }
   }
 }

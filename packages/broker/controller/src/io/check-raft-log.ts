@@ -5,10 +5,10 @@ import type { Seal } from './raft-record-codec.ts'
 
 /** The content must be that after the last write, and not older than what is known to be durable. */
 export function checkWhole(seal: Seal | undefined, sum: number, end: LogEnd): void {
-  if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log lacks data that was written to it')
+  if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
   throw new DamagedRaftLogError(
-    `the metadata log ends before what was durable: write ${end.sequence}, up to entry ${end.index}, is missing`
+    `the metadata log has lost durable data at its end: write ${end.sequence}, up to entry ${end.index}, is missing`
   )
 }
 
@@ -16,7 +16,7 @@ export function checkWhole(seal: Seal | undefined, sum: number, end: LogEnd): vo
 export function checkConnected({ hardState, snapshot, entries }: StoredRaft): void {
   const first = entries[0]
   if (hardState === undefined && (first !== undefined || snapshot !== undefined)) {
-    throw new DamagedRaftLogError('the vote of the metadata log is missing')
+    throw new DamagedRaftLogError('the stored vote is missing from the metadata log')
   }
   if (first !== undefined && first.index > (snapshot?.index ?? 1) + 1) {
     throw new DamagedRaftLogError(`entries of the metadata log before entry ${first.index} are missing`)
@@ -30,7 +30,7 @@ export function checkConnected({ hardState, snapshot, entries }: StoredRaft): vo
 
 export function strangeFolder(origin: QuorumOrigin, directoryId: string): RaftStorageError {
   return new RaftStorageError(
-    `the metadata log belongs to directory ${origin.directoryId}, but meta.properties names ${directoryId}: restore the matching file or folder, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
+    `the metadata log belongs to directory ${origin.directoryId}, but meta.properties specifies ${directoryId}: restore the matching file or directory, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
   )
 }
 
@@ -46,7 +46,7 @@ export function explained(error: unknown): { readonly reason: string; readonly k
   if (error instanceof RaftStorageError) {
     return { reason: error.message, kind: error instanceof DamagedRaftLogError ? 'damage' : 'other' }
   }
-  if (code === 'LEVEL_LOCKED') return { reason: 'another process uses it: stop that one first', kind: 'locked' }
+  if (code === 'LEVEL_LOCKED') return { reason: 'another process is using it: stop that process first', kind: 'locked' }
   const isOfTheFiles =
     !/^E[A-Z]+$/.test(code) && transientErrorCode(cause) === undefined && !notOfTheFiles.test(message)
   return { reason: message, kind: isOfTheFiles ? 'damage' : 'other' }

@@ -222,7 +222,7 @@ class LevelRaftStorage implements RaftStorage {
     try {
       const { entries, snapshot } = this.#decode(content!, undefined)
       const last = entries.at(-1)?.index ?? snapshot?.index ?? 0
-      return `${restore}, or remove ${this.#markPath} to continue with what is left; changes of topics and settings after entry ${last} are then lost`
+      return `${restore}, or remove ${this.#markPath} to continue with what is left; changes to topics and settings after entry ${last} will then be lost`
     } catch {
       return restore
     }
@@ -242,7 +242,7 @@ class LevelRaftStorage implements RaftStorage {
     if (found)
       this.#logger.warn(
         { folder: aside },
-        'the damaged metadata log was moved to another folder: remove it when it is no longer needed'
+        'the damaged metadata log was moved to another directory: remove it when it is no longer needed'
       )
     this.#db = databaseIn(folder)
     await this.#db.open()
@@ -279,7 +279,7 @@ class LevelRaftStorage implements RaftStorage {
     if (named.size + entries.length === 0) {
       if (!expectExisting) return nothing
       throw new DamagedRaftLogError(
-        `the metadata log in ${folder} is missing, although node ${nodeId} has taken part in the quorum`
+        `the metadata log in ${folder} is missing, although node ${nodeId} has been a member of the quorum`
       )
     }
     if (end !== undefined) checkWhole(seal, this.#sum.total, end)
@@ -287,7 +287,7 @@ class LevelRaftStorage implements RaftStorage {
     if (format !== undefined) this.#checkFormat(format)
     const [origin, state, snapshot] = [keys.origin, keys.state, keys.snapshot].map((key) => named.get(key))
     if (format === undefined || origin === undefined) {
-      throw new DamagedRaftLogError('the origin of the metadata log is missing')
+      throw new DamagedRaftLogError('the origin record of the metadata log is missing')
     }
     const stored = {
       origin: decodeOrigin(origin),

@@ -142,10 +142,10 @@ export class ActiveController {
       if (proposed.error === 'notLeader') return notController().refusal
       const tooLarge = 'The change is too large for the metadata log: split the request'
       if (proposed.error === 'tooLarge') return refusal(ErrorCode.POLICY_VIOLATION, tooLarge)
-      return refusal(ErrorCode.REQUEST_TIMED_OUT, 'The metadata log cannot take more changes now: try again')
+      return refusal(ErrorCode.REQUEST_TIMED_OUT, 'The metadata log cannot accept more changes now: try again')
     }
     const { firstIndex, outcome } = proposed.value
-    invariant(firstIndex === index, 'records have another place in the log than they were decided for', {
+    invariant(firstIndex === index, 'records were appended at a different log index than expected', {
       firstIndex,
       index
     })

@@ -76,7 +76,7 @@ export class BrokerProber {
       return answer.incarnationId === incarnationId ? 'alive' : 'gone'
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
-      logger.info({ broker: id, kind: error.kind }, `a broker does not answer: ${error.message}`)
+      logger.info({ broker: id, kind: error.kind }, `a broker does not respond: ${error.message}`)
       return error.kind === 'deadline' ? 'silent' : 'gone'
     } finally {
       connection.close()

@@ -18,7 +18,7 @@ export function warnOfAwaitedBrokers(
       )
       logger.warn(
         { broker, partitions: waiting.length },
-        `broker ${broker} of the Kafka cluster is missing. It has the newest records of ${waiting.length} ${waiting.length === 1 ? 'partition' : 'partitions'}, and no other broker leads those. ` +
+        `broker ${broker} of the Kafka cluster is missing. It has the newest records of ${waiting.length} ${waiting.length === 1 ? 'partition' : 'partitions'}, which no other broker will lead. ` +
           'Run `gregor migrate` on its host, and start Gregor there'
       )
     }

@@ -60,7 +60,7 @@ export class QuorumAdmin {
     const refused = this.#otherCluster(clusterId) ?? (await this.#options.changes.addVoter(active, key))
     if (refused !== undefined || !ackWhenCommitted) return refused
     if (await this.#options.changes.votes(key.nodeId, timeoutMs > 0 ? timeoutMs : DEFAULT_TIMEOUT_MS)) return undefined
-    const message = `Node ${voterId} has not caught up within ${timeoutMs} ms. It becomes a voter when it has`
+    const message = `Node ${voterId} has not caught up within ${timeoutMs} ms. It will become a voter once it catches up`
     return refusal(ErrorCode.REQUEST_TIMED_OUT, message)
   }
 
@@ -80,7 +80,7 @@ export class QuorumAdmin {
 
 /** The default when a client gives no timeout. */
 const DEFAULT_TIMEOUT_MS = 10_000
-const badKey = refusal(ErrorCode.INVALID_REQUEST, 'Name the voter by its node id and directory id')
+const badKey = refusal(ErrorCode.INVALID_REQUEST, 'Specify the voter by its node id and directory id')
 
 function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }

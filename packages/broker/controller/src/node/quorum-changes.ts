@@ -56,7 +56,8 @@ export class QuorumChanges {
     const { directoryId, host, port, caughtUp, fillsVacancy } = request
     const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp, fillsVacancy }
     return this.#inTurn(async () => {
-      if (request.nodeId !== peer.nodeId) return refusal(ErrorCode.INVALID_REQUEST, 'A node can only join as itself')
+      if (request.nodeId !== peer.nodeId)
+        return refusal(ErrorCode.INVALID_REQUEST, 'A node cannot join on behalf of another node')
       const twin = await this.#liveDuplicate(joiner, peer)
       if (twin !== undefined) return twin
       const { term } = this.#options.raft
@@ -122,7 +123,7 @@ export class QuorumChanges {
     try {
       const { incarnationId } = await connection.ping({ deadlineMs })
       if (incarnationId === peer.incarnationId) return undefined
-      const message = `Node id ${nodeId} is in use by a live node at ${addressText(member)} with another folder: give each node a different node.id`
+      const message = `Node id ${nodeId} is in use by a live node at ${addressText(member)} with a different directory: give each node a different node.id`
       return refusal(ErrorCode.DUPLICATE_VOTER, message)
     } catch {
       return undefined
@@ -165,13 +166,13 @@ export class QuorumChanges {
       const step = next(this.#view())
       if (step.type === 'done') return undefined
       if (step.type === 'refused') return step.refusal
-      logger.info(step.type === 'change' ? step.step : step.record, 'the quorum changes')
+      logger.info(step.type === 'change' ? step.step : step.record, 'changing the quorum membership')
       const refused = await (step.type === 'change' ? this.#change(step.step) : this.#record(active, step))
       if (refused !== undefined) return refused
     }
     return refusal(
       ErrorCode.REQUEST_TIMED_OUT,
-      'The change of the quorum is not committed: is a majority of the voters running?'
+      'The quorum change was not committed: is a majority of the voters running?'
     )
   }
 

@@ -33,8 +33,8 @@ export async function fetchFirstMetadata(
   if (records === undefined) return { type: 'wait', why: `node ${from} has the newest copy, but has not sent it` }
   if (contradicts(records, nodeId, takenOver?.run)) {
     throw new Error(
-      `the folders of this node do not fit to the newest metadata of Kafka, which node ${from} has: those of one of the two ` +
-        'are a backup, or belong to another cluster. Correct the folders of Kafka, and run `gregor migrate` on that host again'
+      `the directories of this node do not match the newest Kafka metadata, which is on node ${from}: the directories of one of the two nodes ` +
+        'are a backup or belong to another cluster. Correct the Kafka directories, and run `gregor migrate` on that host again'
     )
   }
   return { type: 'imported', records, from }

@@ -182,7 +182,7 @@ export class QuorumClient {
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
       const place = { node: nodeId, host, port, kind: error.kind }
-      this.#options.logger.debug(place, `no answer about the quorum: ${error.message}`)
+      this.#options.logger.debug(place, `no response to a quorum status request: ${error.message}`)
       this.#failures.set(failureKey(connection.address), error.message)
       if (error.kind === 'refused') this.#logRefusal(place, error.message)
       return undefined
@@ -196,7 +196,7 @@ export class QuorumClient {
   #logRefusal(place: object, message: string): void {
     if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
     this.#told.add(message)
-    this.#options.logger.warn(place, `another node of the quorum refuses this one: ${message}`)
+    this.#options.logger.warn(place, `another node of the quorum rejected this node: ${message}`)
   }
 }
 

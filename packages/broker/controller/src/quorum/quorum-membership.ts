@@ -102,7 +102,7 @@ export class QuorumMembership {
         this.#losses.inc()
         logger.error(
           {},
-          `${lost.reason}. This node asks the other voters to admit it again, and copies the metadata from them`
+          `${lost.reason}. This node will ask the other voters to readmit it, and copy the metadata from them`
         )
       }
       this.#markLoaded()
@@ -223,7 +223,7 @@ export class QuorumMembership {
     if (first.type === 'wait') {
       // Every other round only confirms.
       if (isTimeToLog(round >> 1))
-        logger.warn({}, `waiting for the metadata of Apache Kafka from all voters: ${first.why}`)
+        logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
       return false
     }
@@ -231,7 +231,7 @@ export class QuorumMembership {
       await this.#become(how)
       return true
     }
-    logger.info({ from: first.from }, 'the quorum begins with the newest copy of the metadata of Apache Kafka')
+    logger.info({ from: first.from }, 'bootstrapping the quorum from the newest copy of the Apache Kafka metadata')
     // All first voters have the same snapshot, so it is committed.
     const confState = votersOnly(firstVoters.map(({ nodeId }) => nodeId))
     await this.#become(how, { term: 1, vote: noNode, commit: 1 }, { index: 1, term: 1, confState, data: first.records })
@@ -250,7 +250,7 @@ export class QuorumMembership {
     const what =
       voters.length === 0
         ? mayBootstrap
-          ? 'waiting for the controllers at controller.quorum.bootstrap.servers: they start a quorum when all of them run with the same servers in their configs'
+          ? 'waiting for the controllers at controller.quorum.bootstrap.servers: they form a quorum once all of them are running with the same list of servers'
           : 'waiting for controller.quorum.bootstrap.servers to report a quorum'
         : this.#lost === undefined
           ? 'waiting for voters of the quorum: the first start needs all of controller.quorum.voters, and this node has no metadata log yet'
@@ -261,7 +261,7 @@ export class QuorumMembership {
   /** For the end of a sentence: the metadata log was lost, perhaps also on other nodes. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
-    return `. If most voters have lost theirs, ${recoveryAdvice}. If none has, stop this node and ${this.#lost.remedy}`
+    return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
   }
 
   /** A folder from another cluster continues there: the voters come from its metadata, not from the config. */
@@ -274,7 +274,7 @@ export class QuorumMembership {
     if (known || alone) return
     logger.warn(
       { voters: voters.map(placeOf), members: [...members] },
-      'controller.quorum.voters has no other member of the quorum in this metadata log, and the log takes precedence. Is this the folder of another cluster? To join the cluster in the config, correct log.dirs or empty them'
+      'controller.quorum.voters lists none of the other quorum members recorded in this metadata log, and the log takes precedence. Does this directory belong to another cluster? To join the configured cluster, correct log.dirs or empty the directories'
     )
   }
 

@@ -167,7 +167,7 @@ class OutgoingLink {
         if (this.#stream === stream) this.#stream = undefined
         if (this.#stopped) return
         this.#rest()
-        if (kind === 'refused') logger.warn({ node: connection.address.nodeId }, `refused by a member: ${message}`)
+        if (kind === 'refused') logger.warn({ node: connection.address.nodeId }, `rejected by a member: ${message}`)
         else logger.debug({ node: connection.address.nodeId, kind }, `Raft stream ended: ${message}`)
         if (kind !== 'closed') onLost()
       }

@@ -510,7 +510,7 @@ export class RaftDriver {
   }
 
   #install({ index, term, data }: { readonly index: number; readonly term: number; readonly data: Uint8Array }): void {
-    invariant(index >= this.#appliedIndex, 'a snapshot is older than the state', { index })
+    invariant(index >= this.#appliedIndex, 'the snapshot is older than the applied state', { index })
     this.#options.stateMachine.restore(index, data)
     this.#appliedIndex = index
     this.#appliedTerm = term
@@ -538,7 +538,7 @@ export class RaftDriver {
 
   #fail(error: Error): void {
     if (this.#stopped) return
-    this.#options.logger.error({ err: error }, 'the metadata log cannot be written: this node leaves the quorum')
+    this.#options.logger.error({ err: error }, 'the metadata log cannot be written: this node is leaving the quorum')
     this.#stopped = true
     this.#ticker?.cancel()
     this.#campaigns.cancel()

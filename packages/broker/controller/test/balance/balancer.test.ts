@@ -203,8 +203,8 @@ describe('gregor.drain: a broker that leaves', () => {
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)
     expect(errorCode).toBe(ErrorCode.INVALID_CONFIG)
-    expect(errorMessage).toContain('Broker 3 cannot give away 3 of its replicas: on-all-')
-    expect(errorMessage).toContain('First start another broker, or lower the number of replicas of these topics')
+    expect(errorMessage).toContain('Broker 3 cannot move 3 of its replicas to other brokers: on-all-')
+    expect(errorMessage).toContain('First start another broker, or lower the replication factor of these topics')
   })
 })
 
@@ -239,7 +239,7 @@ test('the report names the replicas that a lost broker keeps, because there is n
   await untilStill()
   const { stuck } = await report()
   expect(new Set(stuck.map(({ broker, topic }) => `${broker} ${topic}`))).toEqual(new Set([`${gone} on-all`]))
-  expect(stuck[0]!.text).toMatch(/^on-all-0 .* has 3 replicas, and only 2 other brokers take replicas$/)
+  expect(stuck[0]!.text).toMatch(/^on-all-0 .* has 3 replicas, but only 2 other brokers accept replicas$/)
 })
 
 test('what a person moves stays there, and nothing else moves meanwhile', async () => {
@@ -251,7 +251,7 @@ test('what a person moves stays there, and nothing else moves meanwhile', async 
     .filter((partition) => partition.replicas.join() !== replicas.join())
     .slice(0, 5)
   await moveByHand(moved, replicas)
-  expect(await report()).toMatchObject({ reason: 'partitions move that someone else has told to' })
+  expect(await report()).toMatchObject({ reason: 'a manual reassignment is in progress' })
   await untilStill()
   await untilStill()
   for (const { partition } of moved) expect(partitions()[partition]!.replicas).toEqual(replicas)
@@ -289,5 +289,5 @@ test("the next controller knows a person's move, and does not give it up", async
   await cluster.kill(4)
   await cluster.time.pass(75_000)
   expect(moving()).toBe(1)
-  expect(await report()).toMatchObject({ reason: 'partitions move that someone else has told to' })
+  expect(await report()).toMatchObject({ reason: 'a manual reassignment is in progress' })
 })

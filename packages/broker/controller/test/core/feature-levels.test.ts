@@ -52,7 +52,7 @@ describe('a level that a request needs', () => {
     controller.up(1)
     controller.ask(() => ({ records: [voter(1), voter(5)], response: undefined }))
     expect(raise(controller)).toBe(
-      'Controller 5 is not running, and nobody knows whether its version can move partitions. Start it, or remove it from the quorum'
+      'Controller 5 is not running, so it is unknown whether its version can move partitions. Start it, or remove it from the quorum'
     )
     controller.memberFeatures.set(BrokerId(5), '')
     expect(raise(controller)).toBe('Controller 5 runs a version that cannot move partitions. Upgrade it first')

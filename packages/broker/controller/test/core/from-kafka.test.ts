@@ -89,7 +89,7 @@ test('an operator who gives up the last leader of a partition from Apache Kafka 
 describe('a broker of a cluster from Apache Kafka', () => {
   test.each([
     ['were not', undefined],
-    ['are not those with which it last ran', runOf(7)]
+    ['are not the ones it last used', runOf(7)]
   ])('is refused when its folders %s', (words, kafkaRun) => {
     const harness = takenOver([2])
     expect(harness.register(2, { kafkaRun })).toMatchObject({ refusal: { message: expect.stringContaining(words) } })

@@ -43,7 +43,7 @@ describe('several brokers on a host', () => {
       const resources = [{ resourceType: ConfigResourceType.broker, resourceName: '1', configs }]
       const { responses } = controller.ask(alter({ resources, validateOnly: false }))
       expect(responses[0]!.errorMessage).toBe(
-        'Broker 1 cannot give away 1 of its replicas: t-0 (0 B) would be on fewer hosts: no other broker on host a can take it. First start a broker on another host'
+        'Broker 1 cannot move 1 of its replicas to other brokers: t-0 (0 B) would be on fewer hosts: no other broker on host a can take it. First start a broker on another host'
       )
     }
   )

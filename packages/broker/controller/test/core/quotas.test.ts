@@ -73,7 +73,7 @@ describe('quotas', () => {
     ['nobody', [], [], /Invalid empty client quota entity/],
     ['an unknown type', [['shoe', 'a']], [], /Unhandled client quota entity type: shoe/],
     ['an empty name', [['user', '']], [], /Empty user not supported/],
-    ['two users', [...alice, ['user', 'eve']], [], /a type twice/],
+    ['two users', [...alice, ['user', 'eve']], [], /duplicate entity type/],
     ['an address and a user', [...alice, ['ip', '::1']], [], /cannot be combined/],
     ['the name of a host', [['ip', 'localhost']], [], /localhost is not an IP address/],
     ['an incomplete address', [['ip', '10.1']], [], /10\.1 is not an IP address/],

@@ -157,7 +157,7 @@ describe('a move changes its aim', () => {
     const before = state(controller)
     const { code, message } = move(controller, null)
     expect(code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
-    expect(message).toContain('only a replica that the move has added is in sync')
+    expect(message).toContain('only a newly added replica is in sync')
     expect(state(controller)).toBe(before)
     // Nor while that one is down, which would then delete the only copy.
     controller.fence(4)
@@ -257,7 +257,7 @@ describe('bad input is refused with the reason and what would work', () => {
     const { responses } = controller.ask(alterPartitionReassignments(request, { byHand: true }))
     expect(responses[0]!.partitions).toMatchObject([
       { errorCode: ErrorCode.NONE },
-      { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'The request names t-0 more than once.' }
+      { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'The request contains t-0 more than once.' }
     ])
     expect(state(controller)).toBe('replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3')
   })

@@ -85,7 +85,7 @@ describe('the configs of a tiered topic', () => {
     expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
     const { controller } = withTopic()
     const compact = { 'log.cleanup.policy': 'compact' }
-    for (const broker of ['', '2']) expect(alter(controller, broker, compact)).toMatch('The tiered topic t takes')
+    for (const broker of ['', '2']) expect(alter(controller, broker, compact)).toMatch('The tiered topic t inherits')
     expect(alter(controller, 't', { 'cleanup.policy': 'delete' })).toBeNull()
     expect(alter(controller, '2', compact)).toBeNull()
     expect(alter(controller, 't', { 'cleanup.policy': null })).toMatch('needs cleanup.policy=delete')
@@ -105,7 +105,7 @@ describe('the configs of a tiered topic', () => {
     expect(alter(controller, 't', tiered)).toMatch('still being deleted')
     step('swept')
     expect([alter(controller, 't', tiered), state()]).toEqual([null, undefined])
-    expect(step('empty')).toMatch('are to stay')
+    expect(step('empty')).toMatch('must be kept')
   })
 })
 
@@ -126,7 +126,7 @@ describe('gregor.version 3', () => {
     expect(lower()).toMatch('Topic t keeps records in a bucket')
     alter(controller, 't', turnedOff)
     step('forget')
-    expect(lower()).toMatch('The bucket has objects')
+    expect(lower()).toMatch('The bucket contains objects')
     step('swept')
     step('forget')
     expect([lower(), finalizedLevel(controller.image, gregorVersion)]).toEqual([null, 2])
@@ -158,13 +158,13 @@ describe('a deleted tiered topic', () => {
   test('gregor.tier.undelete.ms: is emptied only after this time, and cannot come back from then on', () => {
     const { controller, state, step, restore } = deleted()
     controller.nowMs += dayMs - 1
-    expect([step('empty'), state()]).toEqual([expect.stringMatching('are to stay'), 'kept'])
+    expect([step('empty'), state()]).toEqual([expect.stringMatching('must be kept'), 'kept'])
     alter(controller, '', { 'gregor.tier.undelete.ms': String(dayMs - 1) })
     expect([step('empty'), state()]).toEqual([undefined, 'emptying'])
-    expect(restore()).toBe('Its objects are being deleted')
+    expect(restore()).toBe("The topic's objects are being deleted")
     step('swept')
     step('forget')
-    expect(restore()).toMatch('has changed meanwhile')
+    expect(restore()).toMatch('has changed in the meantime')
   })
 
   test('comes back once, with its id and higher epochs, and is not emptied then', () => {
@@ -173,7 +173,7 @@ describe('a deleted tiered topic', () => {
     expect([restore(), restore()]).toEqual([undefined, undefined])
     expect(controller.partition('t')).toMatchObject({ topicId, leaderEpoch: 50, partitionEpoch: 50 })
     expect([originOf(controller.image, topicId), controller.image.nextProducerId]).toEqual([origin, 7000])
-    expect(step('empty')).toMatch('are to stay')
+    expect(step('empty')).toMatch('must be kept')
     remove()
     expect(originOf(controller.image, topicId)).toBeUndefined()
     expect(leftoverOf(controller.image, topicId)).toMatchObject({ state: 'kept', epoch: 50 })

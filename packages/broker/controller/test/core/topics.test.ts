@@ -76,7 +76,7 @@ describe('CreateTopics', () => {
     )
     expect([all!.errorCode, all!.errorMessage]).toEqual([
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      'Replication factor 3 needs brokers that take no new replicas (gregor.drain, cordoned.log.dirs): 2'
+      'Replication factor 3 would require brokers that do not accept new replicas (gregor.drain, cordoned.log.dirs): 2'
     ])
     expect([byName!.errorCode, controller.partition('by-name').replicas]).toEqual([ErrorCode.NONE, [2, 1]])
     controller.beat(2, { cordoned: false })

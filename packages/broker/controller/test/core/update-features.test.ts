@@ -92,7 +92,7 @@ describe('UpdateFeatures', () => {
     )
     update(controller, ['share.version', 2, upgrade], ['transaction.version', 2, upgrade])()
     expect(release().errorMessage).toContain(
-      `${missing}All other features in the request have at least the wanted versions`
+      `${missing}All other features in the request are already at or above the requested versions`
     )
   })
 
@@ -135,7 +135,7 @@ describe('UpdateFeatures', () => {
       }))
     move({ original: [BrokerId(1)], target: [BrokerId(2)] })
     const lower = update(controller, ['gregor.version', 1, downgrade])
-    expect(lower().errorMessage).toContain('Partitions are moving to other brokers')
+    expect(lower().errorMessage).toContain('Partition reassignments are in progress')
     move(undefined)
     expect(lower().errorCode).toBe(ErrorCode.NONE)
     expect(controller.register(3, { features: '' }).type).toBe('registered')

@@ -217,7 +217,7 @@ describe('a metadata log that is not to be opened stops the start, in words, and
     const first = open()
     await first.load()
     const second = open()
-    await expect(second.load()).rejects.toThrow(/another process uses it/)
+    await expect(second.load()).rejects.toThrow(/another process is using it/)
     await first.close()
   })
 })
@@ -236,7 +236,7 @@ describe('a metadata log that was lost', () => {
 
   test('is gone', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
-      /is missing, although node 1 has taken part.*restore .* from a backup$/
+      /is missing, although node 1 has been a member.*restore .* from a backup$/
     )
   })
 
@@ -254,14 +254,14 @@ describe('a metadata log that was lost', () => {
   test.each([
     ['entry/00000000000003', /entry 2 of the metadata log is followed by entry 4/],
     ['entry/00000000000002', /entries of the metadata log before entry 3 are missing/],
-    ['origin', /the origin of the metadata log is missing/],
-    ['format', /the origin of the metadata log is missing/],
-    ['state', /the vote of the metadata log is missing/]
+    ['origin', /the origin record of the metadata log is missing/],
+    ['format', /the origin record of the metadata log is missing/],
+    ['state', /the stored vote is missing from the metadata log/]
   ])('has no %s', async (key, reason) => {
     await filled()
     await spoil((db) => db.del(key))
     expect(await loss({ sealed: false })).toMatch(reason)
-    expect(await loss()).toMatch(/lacks data that was written to it/)
+    expect(await loss()).toMatch(/is missing data that was written to it/)
   })
 
   test('has files that are no database any more', async () => {
@@ -279,7 +279,7 @@ describe('a metadata log that was lost', () => {
     await rm(folder, { recursive: true })
     await rename(join(root, 'copy'), folder)
     expect(await loss()).toMatch(
-      /ends before what was durable: write 3, up to entry 5, is missing; .* or remove .*metadata\.end to continue .* after entry 4 are then lost/
+      /has lost durable data at its end: write 3, up to entry 5, is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
     // As the operator was told.
     await rm(`${folder}.end`)

@@ -300,5 +300,5 @@ test('without a majority a request ends at its deadline, and says why', async ()
   const survivor = cluster.ids.find((id) => id !== cluster.activeId)!
   for (const id of cluster.ids) if (id !== survivor) await cluster.kill(id)
   const request = cluster.createTopic(survivor, 'topic', 2_000)
-  await expect(request).rejects.toThrow(/CreateTopics: no active controller answered within 2000 ms .*majority/)
+  await expect(request).rejects.toThrow(/CreateTopics: no active controller responded within 2000 ms .*majority/)
 })

@@ -43,7 +43,7 @@ async function loseDisks(...ids: number[]): Promise<void> {
 test('refuses while the other voters have a leader', async () => {
   await cluster.kill(1)
   await cluster.untilReady()
-  expect(await plan(1)).toMatch(/^the quorum works/)
+  expect(await plan(1)).toMatch(/^the quorum is working/)
 })
 
 test('warns when voters that do not respond may still be a majority', async () => {

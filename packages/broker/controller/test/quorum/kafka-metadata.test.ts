@@ -35,7 +35,7 @@ describe("a voter whose copy of Kafka's metadata is older", () => {
 
   test('refuses one that knows another run of its broker', async () => {
     await expect(fetchAfter('earlier', newest)).rejects.toThrow(
-      'do not fit to the newest metadata of Kafka, which node 2 has'
+      'do not match the newest Kafka metadata, which is on node 2'
     )
   })
 })

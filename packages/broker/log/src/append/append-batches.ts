@@ -51,7 +51,7 @@ function stampAndAppend(
   const { latestEpoch } = state.epochs
   // The fields are built only on failure.
   if (leaderEpoch < latestEpoch) {
-    invariant(false, 'a leader appends in the newest epoch', { log: state.folder, leaderEpoch, latestEpoch })
+    invariant(false, 'a leader must append in the latest epoch', { log: state.folder, leaderEpoch, latestEpoch })
   }
   const baseOffset = state.logEndOffset
   const stampsTime = usesLogAppendTime(state.config)

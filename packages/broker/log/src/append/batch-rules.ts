@@ -44,6 +44,6 @@ export function prepareQuickly(records: Buffer, header: BatchHeader, rules: Batc
     const prepared = prepareBatch(records, rules, QUICK_BYTES_MAX)
     if (prepared.ok || prepared.error.code !== ErrorCode.MESSAGE_TOO_LARGE) return prepared
   }
-  const message = 'the batch has to be looked into before it is appended; try again'
+  const message = 'the batch must be inspected before it is appended; try again'
   return err({ code: ErrorCode.KAFKA_STORAGE_ERROR, message, rules })
 }

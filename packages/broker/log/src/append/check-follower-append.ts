@@ -19,7 +19,7 @@ export function checkReplicatedBatch(
   allowsGaps: boolean
 ): Result<BatchHeader | undefined, AppendRefusal> {
   if (!hasWholeBatch(records, at) || magicOf(records, at) !== MAGIC_V2) {
-    return err(corrupt(state, `byte ${at} of ${records.length} of the leader's records does not begin a record batch`))
+    return err(corrupt(state, `no record batch starts at byte ${at} of ${records.length} of the leader's records`))
   }
   const header = readBatchHeader(records, at)
   if (header.lastOffset < state.logEndOffset) return ok(undefined)
@@ -43,12 +43,12 @@ function faultOf(
   // The leader's log has gaps only where it was compacted. Elsewhere a gap means that records were lost on the way.
   const follows = allowsGaps ? header.baseOffset >= state.logEndOffset : header.baseOffset === state.logEndOffset
   if (!follows) {
-    const message = `the leader's batch begins at offset ${header.baseOffset}, but ${logName(state)} ends at ${state.logEndOffset}`
+    const message = `the leader's batch starts at offset ${header.baseOffset}, but ${logName(state)} ends at ${state.logEndOffset}`
     return { code: ErrorCode.OFFSET_OUT_OF_RANGE, message }
   }
   const { latestEpoch } = state.epochs
   if (header.leaderEpoch < latestEpoch || header.leaderEpoch < 0) {
-    const message = `the leader's batch at offset ${header.baseOffset} is of epoch ${header.leaderEpoch}, but ${logName(state)} has epoch ${latestEpoch}`
+    const message = `the leader's batch at offset ${header.baseOffset} has epoch ${header.leaderEpoch}, but ${logName(state)} has epoch ${latestEpoch}`
     return { code: ErrorCode.FENCED_LEADER_EPOCH, message }
   }
   return undefined

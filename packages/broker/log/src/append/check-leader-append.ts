@@ -72,7 +72,7 @@ function checkOwnBatches(
   const headers = [...batchesOf(records)]
   const last = headers.at(-1)
   if (last === undefined || last.position + last.sizeBytes !== records.length) {
-    return err({ code: ErrorCode.CORRUPT_MESSAGE, message: 'the records are not whole record batches' })
+    return err({ code: ErrorCode.CORRUPT_MESSAGE, message: 'the records are not complete record batches' })
   }
   for (const header of headers) {
     const refusal = checkOwnBatch(state, records, header, options)
@@ -111,7 +111,10 @@ function checkVerified(state: LogState, header: BatchHeader, guard: Offset | und
   const producerId = ProducerId(header.producerId)
   const known = state.producers.transactionOf({ producerId, producerEpoch: ProducerEpoch(header.producerEpoch) })
   if (known.open || known.guard === guard) return undefined
-  const since = known.guard < 0 ? 'the log was cut, or forgot the producer,' : `one ended at offset ${known.guard}`
-  const message = `producer ${producerId} has no transaction open in ${logName(state)}: ${since} while this batch was on its way`
+  const since =
+    known.guard < 0
+      ? "the log was truncated, or the producer's state was removed,"
+      : `a transaction ended at offset ${known.guard}`
+  const message = `producer ${producerId} has no transaction open in ${logName(state)}: ${since} while this batch was in flight`
   return { code: ErrorCode.INVALID_TXN_STATE, message }
 }

@@ -21,7 +21,7 @@ export function checkWritable(
   }
   const { unwrittenBytes } = state.diskSpace
   if (unwrittenBytes > services.unwrittenBytesMax) {
-    const message = `${unwrittenBytes} bytes wait for the disk, more than the limit of ${services.unwrittenBytesMax}; try again`
+    const message = `${unwrittenBytes} bytes are waiting to be written to disk, more than the limit of ${services.unwrittenBytesMax}; try again`
     return { code: ErrorCode.KAFKA_STORAGE_ERROR, message }
   }
   const full = origin === 'client' ? state.diskSpace.clientRefusal() : state.diskSpace.ownRefusal()

@@ -110,7 +110,7 @@ export class LogCleaner {
       this.#timer = undefined
       this.#working = this.#work()
         .catch((error: unknown) => {
-          logger.error({ error: asError(error) }, 'compaction failed and is tried again later')
+          logger.error({ error: asError(error) }, 'compaction failed and will be retried later')
         })
         .finally(() => {
           this.#working = undefined

@@ -106,7 +106,10 @@ export class LogCompaction implements CleanableLog {
       if (error instanceof StoppedError || this.#state.failure !== undefined) return undefined
       this.#failed = true
       const fields = { log: logName(this.#state), error: asError(error) }
-      this.#services.logger.warn(fields, 'the compaction of a log failed and is tried again later; no record is lost')
+      this.#services.logger.warn(
+        fields,
+        'the compaction of a log failed and will be retried later; no records were lost'
+      )
       if (error instanceof CorruptLogError) await this.#log.verify()
       return undefined
     }

@@ -48,7 +48,7 @@ export class Throttler {
       })
     }
     timer?.cancel()
-    if (this.#stopped) throw new StoppedError('the work was stopped before its end')
+    if (this.#stopped) throw new StoppedError('the work was stopped before it finished')
     this.#sliceStartMs = this.#clock.monotonicMs()
   }
 

@@ -57,6 +57,6 @@ export class BackgroundWork {
   /** The failure of a log dir is logged once, when it goes offline. */
   #logFailure(error: unknown): void {
     if (error instanceof LogDirOfflineError) return
-    this.#logger.error({ error: asError(error) }, 'work on the log dirs failed and is tried again later')
+    this.#logger.error({ error: asError(error) }, 'log dir maintenance failed and will be retried later')
   }
 }

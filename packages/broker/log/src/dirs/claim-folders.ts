@@ -63,7 +63,7 @@ async function claim(folder: string, { locks, fileSystem, logger }: ClaimFolders
   if (lock.weakness !== undefined) {
     logger.warn(
       { dir: folder, reason: lock.weakness },
-      'the file system of a log dir has no locks: make sure that no broker in another container or on another host uses the folder'
+      'the file system of a log dir does not support locks: make sure that no broker in another container or on another host uses the directory'
     )
   }
   return lock
@@ -77,7 +77,7 @@ async function refuseEarlierVersion({ metadataFolder, locks, fileSystem }: Claim
   const path = join(metadataFolder, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
   throw new FolderLockedError(
-    `the metadata log in ${metadataFolder} is in use by another process, perhaps in another container. Stop that process, or give this broker other folders in log.dirs and metadata.log.dir.`
+    `the metadata log in ${metadataFolder} is in use by another process, perhaps in another container. Stop that process, or give this broker other directories in log.dirs and metadata.log.dir.`
   )
 }
 

@@ -91,14 +91,14 @@ export class DiskSpace {
   /** Why records of a producer are refused now; undefined = they are not. */
   clientRefusal(): string | undefined {
     if (this.isFull) return this.#explainFull()
-    return this.#short ? this.#explain('reads and deletes go on') : undefined
+    return this.#short ? this.#explain('reads and deletes still work') : undefined
   }
 
   /** The same for what leaders and coordinators write. */
   ownRefusal(): string | undefined {
     const { reservedBytes } = this.#options
     if (this.isFull) return this.#explainFull()
-    return this.#freeBytes < reservedBytes / 2 ? this.#explain('half of it is used up') : undefined
+    return this.#freeBytes < reservedBytes / 2 ? this.#explain('half of the reserve is used up') : undefined
   }
 
   #judge(): void {
@@ -109,7 +109,7 @@ export class DiskSpace {
       this.#short = true
       logger.warn(
         fields,
-        'the disk is nearly full: records of producers are refused until there is free space; delete files, or shorten retention'
+        'the disk is nearly full: produce requests are rejected until there is free space; delete files, or shorten retention'
       )
     } else if (this.#short && freeBytes >= reservedBytes * RELIEF) {
       this.#short = false
@@ -118,7 +118,7 @@ export class DiskSpace {
   }
 
   #explainFull(): string {
-    return `the disk of ${this.#options.path} is full, or a quota is used up, and earlier records wait for room; free some, or shorten the retention of topics, and try again`
+    return `the disk of ${this.#options.path} is full, or a quota is used up, and earlier records are waiting for space; free some space, or shorten the retention of topics, and try again`
   }
 
   #explain(state: string): string {
@@ -126,7 +126,7 @@ export class DiskSpace {
     const free = Math.max(0, Math.floor(this.#freeBytes))
     return (
       `the disk of ${path} has ${free} bytes left, and log.dir.reserved.bytes keeps ${reservedBytes} free (${state}); ` +
-      `free some, or shorten the retention of topics, and try again`
+      `free some space, or shorten the retention of topics, and try again`
     )
   }
 }

@@ -43,7 +43,7 @@ export async function loadSavedOffsets(
     const path = join(dir, FILES[key])
     const text = await readText(fileSystem, path)
     const offsets = text === undefined ? undefined : parseOffsetCheckpoint(text)
-    if (text !== undefined && offsets === undefined) logger.warn({ path }, 'a checkpoint is damaged and not used')
+    if (text !== undefined && offsets === undefined) logger.warn({ path }, 'ignoring a damaged checkpoint')
     for (const [name, offset] of offsets ?? []) savedOf(saved, name)[key] = offset
   }
   return saved

@@ -231,10 +231,12 @@ export class LogDir implements LogHost {
   async setAsideNamesake(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
-    invariant(!this.#logs.has(name), 'a topic is deleted before another of its name is opened', { name })
+    invariant(!this.#logs.has(name), 'a topic must be deleted before another topic with the same name is opened', {
+      name
+    })
     this.#context.services.logger.warn(
       { folder: this.path, partition: name, topicId, wanted: identity.topicId },
-      'the folder belongs to a deleted topic of the same name and is set aside'
+      'the directory belongs to a deleted topic of the same name and is set aside'
     )
     await this.setAside(name, { suffix: strayFolder, delayMs: undefined })
   }
@@ -459,7 +461,7 @@ export class LogDir implements LogHost {
     const { logs } = this
     services.logger.error(
       { dir: this.path, logs: logs.length, reason: asError(failure.cause).message },
-      'a log dir failed and is offline until a restart: its logs refuse appends, and other brokers take over their partitions'
+      'a log dir failed and is offline until a restart: its logs reject appends, and other brokers take over their partitions'
     )
     this.#logs.clear()
     for (const metric of [logMetrics.freeBytes, logMetrics.dirShort])

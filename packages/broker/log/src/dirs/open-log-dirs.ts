@@ -74,7 +74,7 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
     if (path === (settings.metadataFolder ?? settings.folders[0])) throw fatalFailure(failure, 'metadata')
     settings.logger.warn(
       { dir: path, reason: asError(failure.cause).message },
-      'a log dir cannot be used and is left out until a restart: its partitions are copied from other brokers that have them'
+      'a log dir cannot be used and is skipped until a restart: its partitions will be copied from other replicas'
     )
     return undefined
   }
@@ -151,16 +151,16 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
 
 /** Log dirs that are empty now or no longer in `log.dirs`. They may have held logs that still count. */
 function goneDirs(history: DirHistory, { folders, logger }: LogSettings): LogDirOfflineError[] {
-  const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty once'))
+  const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty at a startup'))
   const removed = history
     .dirsWith('used')
     .filter((dir) => !folders.includes(dir))
-    .map((dir) => new LogDirOfflineError(dir, 'it is not in log.dirs any more'))
+    .map((dir) => new LogDirOfflineError(dir, 'it is no longer in log.dirs'))
   const gone = [...lost, ...removed]
   for (const { dir, reason } of gone) {
     logger.warn(
       { dir, reason },
-      'a log dir that was used is gone: a log that is not found is copied from another broker, and is not created empty'
+      'a previously used log dir is gone: missing logs will be copied from other brokers instead of being created empty'
     )
   }
   return gone

@@ -29,7 +29,7 @@ function isLastingError(error: unknown): boolean {
 
 /** The error with which the process ends: it cannot run without the log dir. */
 export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'last'): Error {
-  const reason = why === 'last' ? 'no log dir is left' : 'the metadata log is in it'
+  const reason = why === 'last' ? 'no log dir is left' : 'it contains the metadata log'
   return new Error(`${failure.message}; ${reason}: repair the disk, or correct log.dirs`, { cause: failure })
 }
 
@@ -115,11 +115,17 @@ export class LogDirWatch {
 
 /** What an operator can do about an error that is not the disk's own. */
 const HINTS: ReadonlyMap<string | undefined, string> = new Map([
-  ['EACCES', "the broker's user may not write there: give it the folder (chown), or start as its owner"],
-  ['EPERM', "the broker's user may not write there: give it the folder (chown), or start as its owner"],
+  [
+    'EACCES',
+    "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
+  ],
+  [
+    'EPERM',
+    "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
+  ],
   ['EROFS', 'its file system is mounted read-only'],
-  ['EEXIST', 'there is something in its place that is no folder'],
-  ['ENOTDIR', 'a part of the path is no folder']
+  ['EEXIST', 'the path exists but is not a directory'],
+  ['ENOTDIR', 'a component of the path is not a directory']
 ])
 
 /** The failure of a log dir, from the error of its disk. */

@@ -227,7 +227,7 @@ class SimulatedDisk implements MemoryFileSystem {
   #handle(file: File, path: string): FileHandle {
     let open = true
     const begin = async (kind: FileOperation['kind']): Promise<void> => {
-      invariant(open, 'a closed file is not used', { path, kind })
+      invariant(open, 'a file must not be used after it is closed', { path, kind })
       await this.#begin(kind, path)
     }
     return {

@@ -6,7 +6,7 @@ import type { FolderSurvey, SurveyedFile, SurveyedFolder } from './surveyed-file
 export function surveyBy(fileSystem: FileSystem, headBytesMax = 4096): FolderSurvey {
   const fileAt = async (path: string): Promise<SurveyedFile> => {
     const found = await fileSystem.stat(path)
-    if (found === undefined || found.folder) throw new Error(`${path} is no file`)
+    if (found === undefined || found.folder) throw new Error(`${path} is not a file`)
     const { size, modifiedMs } = found
     const head = Buffer.alloc(Math.min(size, headBytesMax))
     const file = await fileSystem.open(path, 'read')

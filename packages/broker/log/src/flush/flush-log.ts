@@ -128,7 +128,9 @@ async function flushActive(state: LogState, services: LogServices, options: Flus
 function advance(state: LogState, offset: Offset, synced: boolean): void {
   if (offset > state.flushedOffset) state.flushedOffset = offset
   if (synced && offset > state.syncedOffset) state.syncedOffset = offset
-  invariant(state.flushedOffset <= state.logEndOffset, 'only what was appended is flushed', { log: state.folder })
+  invariant(state.flushedOffset <= state.logEndOffset, 'the flushed offset must not exceed the appended offset', {
+    log: state.folder
+  })
 }
 
 /** Writes the batches of a segment that are only in memory, up to position `to` in its file. */

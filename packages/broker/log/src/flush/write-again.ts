@@ -34,7 +34,7 @@ export async function writeAgain(services: LogServices, segment: Segment, tail: 
     await copyInPlace(services, segment, { from, end })
   } catch (cause) {
     if (!(cause instanceof CorruptLogError)) throw cause
-    throw new Error(`${cause.message}: it was dropped after a failed sync, and a restart recovers what was durable`, {
+    throw new Error(`${cause.message}: it was dropped after a failed sync; a restart will recover the durable data`, {
       cause
     })
   }

@@ -42,7 +42,7 @@ export class IndexEntries {
 
   /** Appends all entries of `other`. */
   append(other: IndexEntries): void {
-    invariant(other.entryBytes === this.entryBytes, 'entries of one kind')
+    invariant(other.entryBytes === this.entryBytes, 'index entries must have the same size')
     this.#makeRoom(other.count)
     other.bytes.copy(this.#bytes, this.#count * this.entryBytes)
     this.#count += other.count

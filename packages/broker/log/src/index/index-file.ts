@@ -133,7 +133,9 @@ export class IndexFile {
 
   /** Treats all entries as new, for a caller who rewrites the file. They must be in memory. */
   recall(): void {
-    invariant(this.#loaded !== undefined, 'no entry is forgotten with the file', { index: this.path })
+    invariant(this.#loaded !== undefined, 'the entries must be loaded before the index file is rewritten', {
+      index: this.path
+    })
     const all = this.#loaded
     all.append(this.#pending)
     this.#loaded = new IndexEntries(this.entryBytes)

@@ -14,7 +14,7 @@ const INTERVAL_BYTES = 4096
  * the batches are damaged.
  */
 export async function rebuildIndexes(services: LogServices, segment: Segment): Promise<Segment> {
-  services.logger.warn({ segment: segment.path }, 'an index does not match its segment and is rebuilt in memory')
+  services.logger.warn({ segment: segment.path }, 'an index does not match its segment; rebuilding it in memory')
   const rebuilt = emptiedSegment(segment)
   await scanSegment(services, segment, {
     from: 0,

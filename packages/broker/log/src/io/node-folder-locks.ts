@@ -17,7 +17,7 @@ export const nodeFolderLocks: FolderLocks = {
   async acquire(folder) {
     const { dev, ino } = await fs.stat(folder)
     const id = `${dev}:${ino}`
-    if (held.has(id)) throw lockedBy(folder, `this very process (${process.pid}): it may be named twice`)
+    if (held.has(id)) throw lockedBy(folder, `this same process (${process.pid}): it may be listed twice`)
     held.add(id)
     try {
       const lock = await takeBoth(folder)

@@ -19,7 +19,7 @@ export async function takePidLock(folder: string, path: string): Promise<void> {
       if (await isAlive(holder)) throw lockedBy(folder, `process ${Number.parseInt(holder, 10)}`)
       await removeStale(path, holder)
     }
-    throw new FolderLockedError(`${path} changes hands again and again; other processes are starting on ${folder}`)
+    throw new FolderLockedError(`${path} keeps changing owner; other processes are starting on ${folder}`)
   } finally {
     await fs.rm(own, { force: true })
   }
@@ -89,6 +89,6 @@ async function isAlive(holder: string): Promise<boolean> {
 /** `holder`: as "process 7 on host a1b2c3". */
 export function lockedBy(folder: string, holder: string): FolderLockedError {
   return new FolderLockedError(
-    `the log dir ${folder} is in use by ${holder}. Stop that process, or give this broker another folder in log.dirs.`
+    `the log dir ${folder} is in use by ${holder}. Stop that process, or give this broker another directory in log.dirs.`
   )
 }

@@ -73,11 +73,11 @@ export async function replayJournal(services: ReplayServices, folder: ReplayFold
   for (const [name, found] of damages) {
     services.logger.error(
       { log: name, folder: folder.path, error: found },
-      'the journal lacks records of a log, which is now marked as damaged'
+      'the journal is missing records of a log, which is now marked as damaged'
     )
     await markDamaged(services, join(folder.path, name), found)
   }
-  services.logger.info({ folder: folder.path, logs: replayed.size }, 'the journal was copied to the logs')
+  services.logger.info({ folder: folder.path, logs: replayed.size }, 'replayed the journal into the logs')
   await removeJournal(services.fileSystem, folder.path)
 }
 
@@ -199,7 +199,7 @@ async function replayLog(
     let end = await file.size()
     for (const run of runsOf(entries)) {
       if (run.position > end)
-        return damage(log.name, `${segment} ends at ${end}, and the journal goes on at ${run.position}`)
+        return damage(log.name, `${segment} ends at ${end}, but the journal continues at ${run.position}`)
       await file.write(run.chunks, run.position)
       end = Math.max(end, run.end)
       if (run.damaged) return damage(log.name, `the journal’s copy of ${segment} is damaged at position ${run.end}`)

@@ -178,10 +178,7 @@ export class LogMover {
     impatient.delete(copy.folder)
     this.#moves.delete(name)
     const ms = Math.round(clock.monotonicMs() - startedMs)
-    logger.info(
-      { log: name, from: from.path, to: to.path, bytes: log.sizeBytes, ms },
-      'a log has moved to another log dir'
-    )
+    logger.info({ log: name, from: from.path, to: to.path, bytes: log.sizeBytes, ms }, 'moved a log to another log dir')
   }
 
   async #failed(name: string, move: Move, error: Error): Promise<boolean> {

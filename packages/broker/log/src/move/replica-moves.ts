@@ -50,7 +50,7 @@ export class ReplicaMoves {
     const targets = this.#options.dirs.filter(({ futures }) => futures.has(name))
     if (targets.length === 0) return
     this.#inTurn(name, () => this.#resume(name, log, targets)).catch((error: unknown) => {
-      this.#options.logger.warn({ log: name, error: asError(error) }, 'cannot go on with the move of a log')
+      this.#options.logger.warn({ log: name, error: asError(error) }, 'cannot resume moving a log')
     })
   }
 

@@ -57,7 +57,7 @@ export function checkEpoch(
   if (batch.producerEpoch >= entry.producerEpoch) return undefined
   return {
     code: ErrorCode.INVALID_PRODUCER_EPOCH,
-    message: `producer ${batch.producerId} appends in epoch ${batch.producerEpoch}, and epoch ${entry.producerEpoch} has begun`
+    message: `producer ${batch.producerId} sent epoch ${batch.producerEpoch}, but its current epoch is ${entry.producerEpoch}`
   }
 }
 
@@ -80,7 +80,7 @@ function lateMarker(entry: ProducerEntry, marker: EndMarker, transactionVersion:
   if (transactionVersion < EPOCH_A_TRANSACTION || isLater || isRepeat) return undefined
   return {
     code: ErrorCode.INVALID_PRODUCER_EPOCH,
-    message: `the end marker of producer ${marker.producerId} has epoch ${marker.producerEpoch}, and a transaction of that epoch is open since offset ${entry.transactionStartOffset}: a marker has the epoch after it`
+    message: `the end marker of producer ${marker.producerId} has epoch ${marker.producerEpoch}, but a transaction with that epoch has been open since offset ${entry.transactionStartOffset}: the marker must have the next epoch`
   }
 }
 
@@ -88,7 +88,7 @@ function zombieMarker(entry: ProducerEntry, marker: EndMarker): AppendRefusal | 
   if (entry.coordinatorEpoch <= marker.coordinatorEpoch) return undefined
   return {
     code: ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-    message: `the end marker of producer ${marker.producerId} is from coordinator epoch ${marker.coordinatorEpoch}, and ${entry.coordinatorEpoch} has written since`
+    message: `the end marker of producer ${marker.producerId} is from coordinator epoch ${marker.coordinatorEpoch}, but the current coordinator epoch is ${entry.coordinatorEpoch}`
   }
 }
 
@@ -103,7 +103,7 @@ function checkFirst(
   if (baseSequence <= sequenceMax) return ok(undefined)
   return err({
     code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    message: `producer ${producerId} sent sequence ${baseSequence}, and the batch with sequence ${sequenceMax} has to come before it`
+    message: `producer ${producerId} sent sequence ${baseSequence}, but the batch with sequence ${sequenceMax} must come first`
   })
 }
 
@@ -111,7 +111,7 @@ function checkNewEpoch(entry: ProducerEntry, batch: ProducedBatch): Result<undef
   if (batch.baseSequence === 0) return ok(undefined)
   return err({
     code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    message: `producer ${batch.producerId} begins epoch ${batch.producerEpoch} with sequence ${batch.baseSequence}, after epoch ${entry.producerEpoch}; the first sequence of an epoch is 0`
+    message: `producer ${batch.producerId} started epoch ${batch.producerEpoch} with sequence ${batch.baseSequence}, after epoch ${entry.producerEpoch}; the first sequence of an epoch must be 0`
   })
 }
 
@@ -119,7 +119,7 @@ function checkTransaction(entry: ProducerEntry, batch: ProducedBatch): AppendRef
   if (entry.transactionStartOffset < 0 || batch.transactional) return undefined
   return {
     code: ErrorCode.INVALID_TXN_STATE,
-    message: `producer ${batch.producerId} has a transaction open since offset ${entry.transactionStartOffset}, and this batch is not part of it`
+    message: `producer ${batch.producerId} has had a transaction open since offset ${entry.transactionStartOffset}, but this batch is not part of it`
   }
 }
 
@@ -128,7 +128,7 @@ function checkSequence(entry: ProducerEntry, batch: ProducedBatch): Result<undef
   if (batch.baseSequence === (last + 1) % SEQUENCE_MODULUS) return ok(undefined)
   return err({
     code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    message: `producer ${batch.producerId} sent sequence ${batch.baseSequence}, and its last one here is ${last}`
+    message: `producer ${batch.producerId} sent sequence ${batch.baseSequence}, but its last sequence in this partition is ${last}`
   })
 }
 

@@ -91,7 +91,7 @@ async function snapshotsUpTo(state: LogState, services: LogServices, offset: Off
 
 /** Rebuilds the transaction index of a segment in memory, from its batches. */
 export async function rebuildTransactionIndex(state: LogState, services: LogServices, segment: Segment): Promise<void> {
-  services.logger.warn({ segment: segment.path }, 'a transaction index is damaged and is rebuilt in memory')
+  services.logger.warn({ segment: segment.path }, 'a transaction index is damaged; rebuilding it in memory')
   const snapshots = await snapshotsUpTo(state, services, segment.baseOffset)
   const { producers, from } = await findProducers(state, services, snapshots)
   const rebuilt = emptiedSegment(segment)
@@ -157,7 +157,7 @@ async function readSnapshot(
   if ((await services.fileSystem.stat(path)) === undefined) return undefined
   const entries = decodeProducerSnapshot(await services.fileSystem.readFile(path))
   if (entries === undefined) {
-    services.logger.warn({ path }, 'a producer snapshot is damaged; an older one and the batches after it are used')
+    services.logger.warn({ path }, 'a producer snapshot is damaged; using an older snapshot and the batches after it')
     await services.fileSystem.remove(path)
   }
   return entries

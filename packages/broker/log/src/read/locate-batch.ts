@@ -27,7 +27,7 @@ export async function positionOf(
     await rebuildIndexes(services, segment)
     found = await locate(services, segment, from)
   }
-  if (found === 'misled') throw new CorruptLogError(`${segment.path} and its offset index do not fit together`)
+  if (found === 'misled') throw new CorruptLogError(`${segment.path} does not match its offset index`)
   return found
 }
 

@@ -139,7 +139,9 @@ export class TailCache {
   #slabFor(segment: Segment, filePosition: number, batch: CachedBatch): Slab {
     const last = this.#slabs.at(-1)
     if (last !== undefined && last.segment === segment && last.bytes.length - last.usedBytes >= batch.sizeBytes) {
-      invariant(last.filePosition + last.usedBytes === filePosition, 'a slab is contiguous', { filePosition })
+      invariant(last.filePosition + last.usedBytes === filePosition, 'the batches in a slab must be contiguous', {
+        filePosition
+      })
       return last
     }
     const bytes = isWorthAdopting(batch)

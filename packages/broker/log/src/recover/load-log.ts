@@ -105,7 +105,7 @@ async function loadEpochs(services: LogServices, folder: string): Promise<EpochS
   const text = await readText(services.fileSystem, join(folder, LEADER_EPOCH_FILE))
   const entries = text === undefined ? undefined : parseEpochCheckpoint(text)
   if (text !== undefined && entries === undefined) {
-    services.logger.warn({ folder }, 'leader-epoch-checkpoint is damaged and is rebuilt')
+    services.logger.warn({ folder }, 'leader-epoch-checkpoint is damaged; rebuilding it')
   }
   return entries
 }
@@ -169,7 +169,7 @@ async function reindexWhereMissing(
   for (const [index, segment] of segments.slice(0, options.count).entries()) {
     const sparse = segment.offsetIndex.count === 0 && segment.sizeBytes > sparseBytes
     if (segment.sizeBytes === 0 || (segment.timeIndex.count > 0 && !sparse)) continue
-    services.logger.warn({ segment: segment.path }, 'an index is missing and is rebuilt')
+    services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
     const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
     indexMaxTimestamp(rebuilt)
     // A crash in between must not leave these two without the third, whose absence nobody would notice.
@@ -207,7 +207,7 @@ async function assemble(
   let kept = segments
   if (segments.length > 0 && segments.at(-1)!.nextOffset < logStartOffset) {
     const fields = { log: logName(options), logStartOffset, logEndOffset: segments.at(-1)!.nextOffset }
-    services.logger.warn(fields, 'the log ends before its start offset: it begins there again, empty')
+    services.logger.warn(fields, 'the log ends before its start offset; restarting it empty at that offset')
     for (const segment of segments.toReversed()) await removeSegment(services, segment)
     kept = []
   }

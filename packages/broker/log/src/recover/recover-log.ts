@@ -104,7 +104,7 @@ function checkAdjacent(previous: Segment, segment: Segment, recovery: Recovery):
   const { nextOffset } = previous
   if (segment.baseOffset === nextOffset || (recovery.gaps && segment.baseOffset > nextOffset)) return
   throw new CorruptLogError(
-    `the log ${recovery.name} is damaged: ${previous.path} ends before offset ${nextOffset} and ${segment.path} follows. ${DAMAGE_ADVICE}`
+    `the log ${recovery.name} is damaged: ${previous.path} ends before offset ${nextOffset}, but the next segment is ${segment.path}. ${DAMAGE_ADVICE}`
   )
 }
 
@@ -124,12 +124,12 @@ async function cut(
   const damaged = check.rest === 'damaged' || later.some(({ sizeBytes }) => sizeBytes > 0)
   if (damaged || isDurableMissing(check.nextOffset, recovery)) {
     throw new CorruptLogError(
-      `the log ${recovery.name} is damaged: no good record batch at position ${check.position} of ${segment.path} (offset ${check.nextOffset}), and what follows or was durable is more than a crash can tear. ${DAMAGE_ADVICE}`
+      `the log ${recovery.name} is damaged: no valid record batch at position ${check.position} of ${segment.path} (offset ${check.nextOffset}), and a torn write cannot explain it because the data was durable or more data follows. ${DAMAGE_ADVICE}`
     )
   }
   services.logger.warn(
     { log: recovery.name, offset: check.nextOffset, bytes: segment.sizeBytes - check.position },
-    'cutting a torn tail that the last crash left'
+    'truncating a torn tail left by the last crash'
   )
   for (const empty of later.toReversed()) await removeSegment(services, empty)
   await services.files.use(segment.path, 'write', (file) => file.truncate(check.position))

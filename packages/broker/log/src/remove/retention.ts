@@ -162,7 +162,7 @@ async function deleteAtOnce(
   }
   if (bytes === 0) return 0
   saveLater()
-  services.logger.info({ log: state.folder, bytes }, 'retention removed segments, since the disk is full')
+  services.logger.info({ log: state.folder, bytes }, 'retention removed segments because the disk is full')
   return bytes
 }
 

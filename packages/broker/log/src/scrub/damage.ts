@@ -5,7 +5,7 @@ import { DAMAGE_FILE } from '../layout.ts'
 
 /** What happens to a damaged log, and what an operator can do. */
 export const DAMAGE_ADVICE =
-  'The log stays closed so that nothing acknowledged is dropped unseen. Once another broker leads the partition, the folder is set aside and the records are copied from there. Where no other replica may lead, restore the folder from a copy, or stop the broker and move the folder away to begin with an empty log.'
+  'The log stays closed so that no acknowledged records are dropped silently. Once another broker leads the partition, the directory is set aside and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or stop the broker and move the directory away to start with an empty log.'
 
 /**
  * Marks a log as damaged by a file in its folder, since a start may check only the end of the log. Never rejects: when
@@ -33,6 +33,6 @@ export async function checkNotMarked(
   const path = join(folder, DAMAGE_FILE)
   const found = (await services.fileSystem.readFile(path)).toString().trim()
   throw new CorruptLogError(
-    `${path} says: ${found} ${DAMAGE_ADVICE} To use the log as it is, with the damage in it, remove that file and start the broker again.`
+    `${path} says: ${found} ${DAMAGE_ADVICE} To use the log despite the damage, remove that file and restart the broker.`
   )
 }

@@ -18,7 +18,7 @@ import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 import { DAMAGE_ADVICE } from './damage.ts'
 
-const NO_WHOLE_BATCH = 'no whole record batch'
+const NO_WHOLE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
 
 /** Bytes read at a time after an error. */
@@ -177,7 +177,8 @@ function checkPiece(place: Place, piece: Buffer): string | undefined {
 
 function faultInOffsets(place: Place, piece: Buffer, at: number): string | undefined {
   if (baseOffsetOf(piece, at) < place.nextOffset) return 'a record batch with an offset that is out of order'
-  if (lastOffsetOf(piece, at) >= place.segment.nextOffset) return 'a record batch with an offset of the next segment'
+  if (lastOffsetOf(piece, at) >= place.segment.nextOffset)
+    return 'a record batch with an offset that belongs to the next segment'
   return undefined
 }
 

@@ -96,7 +96,7 @@ export class Scrubber {
     if (this.#closed) return
     this.#timer = this.#options.scheduler.after(delayMs, () => {
       this.#working = work().catch((error: unknown) => {
-        this.#options.logger.error({ error }, 'the search for damage failed and starts again later')
+        this.#options.logger.error({ error }, 'scrubbing failed and will be retried later')
         this.#after(this.#options.pauseMs, () => this.#beginRound())
       })
     })

@@ -26,7 +26,7 @@ export async function describeSegments(state: LogState, services: LogServices): 
 export async function prefixAt(state: LogState, services: LogServices, endOffset: Offset): Promise<LogPrefix> {
   const checkIsLocal = (): void => {
     if (state.segments.some(({ baseOffset }) => baseOffset === endOffset)) return
-    throw new Error(`no segment of ${logName(state)} begins at offset ${endOffset} any more`)
+    throw new Error(`no segment of ${logName(state)} starts at offset ${endOffset} any more`)
   }
   checkIsLocal()
   const producers = await producersAt(state, services, endOffset)

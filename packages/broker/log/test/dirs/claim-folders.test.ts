@@ -40,7 +40,7 @@ test('a log dir whose disk fails is left to whoever opens it', async () => {
 
 test('without the dir of the metadata log nothing is kept', async () => {
   const { locks, taken } = locksWith({ trouble: { '/a': diskError('EROFS') } })
-  await expect(claim(locks)).rejects.toThrow(/the metadata log is in it: repair the disk, or correct log.dirs/)
+  await expect(claim(locks)).rejects.toThrow(/it contains the metadata log: repair the disk, or correct log.dirs/)
   expect([...taken]).toEqual([])
 })
 

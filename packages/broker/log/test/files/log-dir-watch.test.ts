@@ -4,7 +4,7 @@ import { LogDirWatch } from '../../src/files/log-dir-watch.ts'
 import { memoryFileSystem } from '../../src/files/memory-file-system.ts'
 
 test.each([
-  ['EACCES', /may not write there: give it the folder \(chown\).*EACCES: no/],
+  ['EACCES', /has no write permission: make it the owner of the directory \(chown\).*EACCES: no/],
   ['EROFS', /mounted read-only/],
   ['EIO', /^the log dir \/data is offline: EIO: no$/]
 ])('an operator hears what %s means', async (code, message) => {

@@ -5,7 +5,7 @@ import type { UnevenSite } from './uneven-sites.ts'
 
 const resourceNames: Record<Resource, string> = { replicas: 'replicas', bytes: 'data', rate: 'writes' }
 
-/** `orders-3 (2.1 GiB) from broker 1 to 4: broker 1 has 133 % of its share of replicas, broker 4 is empty`. */
+/** `orders-3 (2.1 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, broker 4 is empty`. */
 export function explainMove({ partition, from, to, reason }: Move): string {
   const { bytes, copyBytes = bytes } = partition
   const size = copyBytes < bytes ? `${sizeText(bytes)}, ${sizeText(copyBytes)} to copy` : sizeText(bytes)
@@ -18,14 +18,14 @@ function why(reason: MoveReason, from: number, to: number): string {
     case 'leaving':
       return `broker ${from} is leaving`
     case 'racks':
-      return 'its replicas are in fewer racks than they could be'
+      return 'its replicas can be spread over more racks'
     case 'hosts':
-      return `another of its replicas is on ${reason.host ?? 'the same host'}, too`
+      return `another of its replicas is also on ${reason.host ?? 'the same host'}`
     case 'disk':
       return `the disks of broker ${from} are ${percent(reason.used)} full`
     case 'balance': {
       const target = reason.isEmpty ? 'is empty' : `has ${percent(reason.to)}`
-      return `broker ${from} has ${percent(reason.from)} of its share of ${resourceNames[reason.resource]}, broker ${to} ${target}`
+      return `broker ${from} has ${percent(reason.from)} of its fair share of ${resourceNames[reason.resource]}, broker ${to} ${target}`
     }
   }
 }
@@ -35,13 +35,13 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   const name = `${partition.topic}-${partition.partition} (${sizeText(partition.bytes)})`
   switch (reason.kind) {
     case 'brokers':
-      return `${name} has ${partition.replicas.length} replicas, and only ${reason.liveBrokers} other brokers take replicas`
+      return `${name} has ${partition.replicas.length} replicas, but only ${reason.liveBrokers} other brokers accept replicas`
     case 'racks':
       return `${name} would be in fewer racks${reason.rack === undefined ? '' : `: no other broker in rack ${reason.rack} can take it`}`
     case 'hosts':
       return `${name} would be on fewer hosts${reason.host === undefined ? '' : `: no other broker on host ${reason.host} can take it`}`
     case 'disk':
-      return `${name} fits on no other broker: at most ${sizeText(reason.roomBytes)} are free below ${percent(DISK_USE_MAX)} of the disks`
+      return `${name} fits on no other broker: at most ${sizeText(reason.roomBytes)} are free below the disk usage limit of ${percent(DISK_USE_MAX)}`
   }
 }
 
@@ -54,7 +54,7 @@ export function explainUnevenSite({ rack, host, brokers, load, bound }: UnevenSi
       : host !== undefined
         ? [`Host ${host} (${members})`, 'on as many hosts']
         : [`Broker ${brokers.join()}`, 'in as many racks']
-  return `${who} always has at ${bound} ${percent(load)} of its share: the replicas of a partition are ${where} as possible`
+  return `${who} always has at ${bound} ${percent(load)} of its fair share, because the replicas of a partition are ${where} as possible`
 }
 
 function percent(part: number): string {

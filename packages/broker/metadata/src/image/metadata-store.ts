@@ -96,7 +96,10 @@ export class MetadataStore implements MetadataImage {
   *partitionsOf(broker: BrokerId): Generator<PartitionImage> {
     for (const [topicId, partition] of this.#replicas.of(broker)) {
       const image = this.partition(topicId, partition)
-      invariant(image !== undefined, 'the replica index names a partition that does not exist', { topicId, partition })
+      invariant(image !== undefined, 'the replica index refers to a partition that does not exist', {
+        topicId,
+        partition
+      })
       yield image
     }
   }
@@ -112,7 +115,10 @@ export class MetadataStore implements MetadataImage {
 
   /** Applies the records of the entry at `index`, which must follow all applied ones. */
   replay(index: number, records: readonly MetadataRecord[]): MetadataDelta {
-    invariant(index > this.#appliedIndex, 'metadata entries apply in order', { index, applied: this.#appliedIndex })
+    invariant(index > this.#appliedIndex, 'metadata entries must be applied in order', {
+      index,
+      applied: this.#appliedIndex
+    })
     const delta = new DeltaBuilder()
     for (const record of records) this.#apply(record, delta)
     this.#appliedIndex = index
@@ -232,8 +238,8 @@ export class MetadataStore implements MetadataImage {
 
   #applyPartition(record: PartitionRecord, delta: DeltaBuilder): void {
     const topic = this.#topics.get(record.topicId)
-    invariant(topic !== undefined, 'a partition record names a topic that does not exist', { ...record })
-    invariant(record.partition <= topic.partitions.length, 'partitions are created in order', { ...record })
+    invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
+    invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
     // Field by field: an object made by a spread has its own hidden class, which is three times as large as the object.
     const after: PartitionImage = {

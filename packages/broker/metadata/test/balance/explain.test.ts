@@ -17,7 +17,7 @@ describe('sentences for people', () => {
   test('a new broker gets its share', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4)]
     expect(firstMove({ brokers, partitions: orders([1, 2, 3]) })).toBe(
-      'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its share of replicas, broker 4 is empty'
+      'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, broker 4 is empty'
     )
   })
 
@@ -31,14 +31,14 @@ describe('sentences for people', () => {
   test('a partition could be in more racks', () => {
     const brokers = [broker(1, 'a'), broker(2, 'a'), broker(3, 'b')]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
-      'orders-3 (1000 B) from broker 1 to 3: its replicas are in fewer racks than they could be'
+      'orders-3 (1000 B) from broker 1 to 3: its replicas can be spread over more racks'
     )
   })
 
   test('a partition could be on more hosts', () => {
     const brokers = [broker(1, 'a', { host: 'h1' }), broker(2, 'a', { host: 'h1' }), broker(3, 'a', { host: 'h2' })]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
-      'orders-3 (1000 B) from broker 1 to 3: another of its replicas is on h1, too'
+      'orders-3 (1000 B) from broker 1 to 3: another of its replicas is also on h1'
     )
   })
 
@@ -52,9 +52,9 @@ describe('sentences for people', () => {
   test('with as many racks as replicas, a rack with one broker carries more', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'c'), broker(4, 'a')]
     expect(notes({ brokers, partitions: orders([1, 2, 3]) })).toEqual([
-      'Rack a (2 brokers) always has at most 67 % of its share: the replicas of a partition are in as many racks as possible',
-      'Rack b (1 broker) always has at least 133 % of its share: the replicas of a partition are in as many racks as possible',
-      'Rack c (1 broker) always has at least 133 % of its share: the replicas of a partition are in as many racks as possible'
+      'Rack a (2 brokers) always has at most 67 % of its fair share, because the replicas of a partition are in as many racks as possible',
+      'Rack b (1 broker) always has at least 133 % of its fair share, because the replicas of a partition are in as many racks as possible',
+      'Rack c (1 broker) always has at least 133 % of its fair share, because the replicas of a partition are in as many racks as possible'
     ])
   })
 
@@ -62,9 +62,9 @@ describe('sentences for people', () => {
     const on = (host: string, ...ids: number[]) => ids.map((id) => broker(id, undefined, { host }))
     const brokers = [...on('h1', 1, 2), ...on('h2', 3, 4), ...on('h3', 5)]
     const reason = 'the replicas of a partition are on as many hosts as possible'
-    const h3 = `Host h3 (1 broker) always has at least 167 % of its share: ${reason}`
+    const h3 = `Host h3 (1 broker) always has at least 167 % of its fair share, because ${reason}`
     const others = ['h1', 'h2'].map(
-      (host) => `Host ${host} (2 brokers) always has at most 83 % of its share: ${reason}`
+      (host) => `Host ${host} (2 brokers) always has at most 83 % of its fair share, because ${reason}`
     )
     expect(notes({ brokers, partitions: orders([1, 3, 5]) })).toEqual([...others, h3])
     const inOneRack = brokers.map((one) => ({ ...one, rack: 'a' }))

@@ -19,7 +19,7 @@ describe('unplaceable', () => {
   test('names partitions that need every broker', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4, undefined, { state: 'closed' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2, 3]), partition('orders', 1, [1, 2]))).toEqual([
-      'orders-0 (1000 B) has 3 replicas, and only 2 other brokers take replicas'
+      'orders-0 (1000 B) has 3 replicas, but only 2 other brokers accept replicas'
     ])
   })
 
@@ -45,7 +45,7 @@ describe('unplaceable', () => {
     const bytes = [3000, 4000, 2000, 2500]
     const partitions = bytes.map((size, index) => partition('orders', index, [1], { bytes: size }))
     expect(reasons(brokers, 1, ...partitions)).toEqual([
-      'orders-3 (2.4 KiB) fits on no other broker: at most 2.0 KiB are free below 80 % of the disks'
+      'orders-3 (2.4 KiB) fits on no other broker: at most 2.0 KiB are free below the disk usage limit of 80 %'
     ])
   })
 

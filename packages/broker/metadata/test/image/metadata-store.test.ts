@@ -267,7 +267,7 @@ describe('the delta of a batch', () => {
   test('entries out of order, and partitions with a gap, end the process', () => {
     const image = new MetadataStore()
     image.replay(5, [{ type: 'topic', topicId, name: 't' }])
-    expect(() => image.replay(5, [])).toThrow(/apply in order/)
+    expect(() => image.replay(5, [])).toThrow(/must be applied in order/)
     expect(() => image.replay(6, [partition(1)])).toThrow(/created in order/)
   })
 })

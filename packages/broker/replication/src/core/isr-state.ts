@@ -71,7 +71,7 @@ export class IsrState {
   }
 
   propose(wish: Omit<IsrProposal, 'basePartitionEpoch'>): IsrProposal {
-    invariant(this.#proposal === undefined, 'one ISR proposal at a time', { wish, under: this.#proposal })
+    invariant(this.#proposal === undefined, 'only one ISR proposal may be in flight', { wish, under: this.#proposal })
     this.#proposal = { ...wish, basePartitionEpoch: this.#partitionEpoch }
     return this.#proposal
   }

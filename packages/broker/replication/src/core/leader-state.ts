@@ -86,7 +86,9 @@ export class LeaderState {
 
   /** The controller changed the replicas or the ISR within this epoch; older metadata is ignored. */
   applyMetadata(leadership: Leadership, position: LogPosition): boolean {
-    invariant(leadership.leaderEpoch === this.leaderEpoch, 'metadata of the led epoch', { ...leadership })
+    invariant(leadership.leaderEpoch === this.leaderEpoch, 'the metadata must be for the current leader epoch', {
+      ...leadership
+    })
     if (!this.isr.applyMetadata(leadership, position.nowMs)) return false
     this.#replicas = leadership.replicas
     this.#requiredReplicas = leadership.requiredReplicas ?? leadership.replicas.length
@@ -318,7 +320,7 @@ export class LeaderState {
     for (const broker of this.isr.maximal) {
       if (broker === this.#self) continue
       const follower = this.#followers.get(broker)
-      invariant(follower !== undefined, 'a member of the ISR is a replica', { broker, replicas: this.#replicas })
+      invariant(follower !== undefined, 'every ISR member must be a replica', { broker, replicas: this.#replicas })
       this.#gating.push(follower)
       if (follower.isJoining) follower.joinWait.end()
     }

@@ -12,7 +12,7 @@ export function explainMinIsr(
     .map((broker) => describeAbsence(leader, broker, context.nowMs))
   const silent = leader.isr.current
     .filter((broker) => leader.follower(broker)?.attached === false)
-    .map((broker) => `broker ${broker} of them is not connected`)
+    .map((broker) => `in-sync broker ${broker} is not connected`)
   return (
     `${context.where}: in-sync replicas are [${leader.isr.current.join(', ')}], min.insync.replicas is ${needed}; ` +
     [...absent, ...silent].join(', ')
@@ -23,5 +23,5 @@ function describeAbsence(leader: LeaderState, broker: BrokerId, nowMs: number): 
   const since = leader.isr.outSinceMs.get(broker)
   const seconds = since === undefined ? 0 : Math.max(0, Math.round((nowMs - since) / 1000))
   const doing = leader.follower(broker)?.attached === true ? 'catching up' : 'not connected'
-  return `broker ${broker} is out for ${seconds} s (${doing})`
+  return `broker ${broker} has been out of sync for ${seconds} s (${doing})`
 }

@@ -247,7 +247,8 @@ export class FollowerStream {
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
     if (push.afterTier !== undefined) {
       // Until its own metadata says so, the log would take the records that it leaves out for deleted.
-      if (!isTiered(partition.settings)) return this.#fail(following, 'the topic has no tier yet')
+      if (!isTiered(partition.settings))
+        return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {
         kind: 'after-tier',
         offset: Offset(push.logStartOffset),
@@ -311,7 +312,7 @@ export class FollowerStream {
       leaderEpoch: following.leaderEpoch,
       error
     }
-    logger.debug(fields, 'Cannot follow; trying again soon')
+    logger.debug(fields, 'Cannot replicate from the leader; retrying soon')
     if (this.#closed) return
     this.#retryTimer ??= scheduler.after(limits.followRetryMs, () => {
       this.#retryTimer = undefined
@@ -328,7 +329,7 @@ export class FollowerStream {
       onBroken(this.leader)
     }
     if (end.kind === 'refused') {
-      context.logger.warn({ leader: this.leader, reason: end.message }, 'A leader refuses to be followed')
+      context.logger.warn({ leader: this.leader, reason: end.message }, 'The leader rejected the follow request')
     }
     this.#reconnectLater()
   }

@@ -19,7 +19,7 @@ export function truncate(partition: Partition, truncation: Truncation | AfterTie
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
   // Consumers may have read records below the high watermark: an unclean leader election lost them.
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
-  else logger.info(fields, 'Truncating to where the leader’s log parts')
+  else logger.info(fields, 'Truncating to the offset where the log diverges from the leader')
   return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))
 }
 
@@ -32,7 +32,7 @@ function restartAfterTier(partition: Partition, { offset, prefix }: AfterTier, l
   const producerSnapshot = Buffer.from(prefix.producerSnapshot)
   logger.info(
     { partition: partition.name, logStartOffset: offset, from: endOffset },
-    'Copying only what the tier lacks'
+    'Copying only the records that are not in tiered storage'
   )
   return partition.exclusively(() =>
     partition.openLog.tier.restartAfter({ endOffset, epochs, producerSnapshot }, offset)

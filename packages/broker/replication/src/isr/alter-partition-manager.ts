@@ -88,7 +88,7 @@ export class AlterPartitionManager {
 
   #onAnswer(items: readonly AlterPartitionItem[], outcomes: readonly IsrChangeOutcome[]): void {
     if (outcomes.length !== items.length) {
-      return this.#onNoAnswer(items, new Error(`${outcomes.length} outcomes came for ${items.length} changes`))
+      return this.#onNoAnswer(items, new Error(`received ${outcomes.length} results for ${items.length} changes`))
     }
     this.#calling = false
     if (this.#closed) return
@@ -107,7 +107,7 @@ export class AlterPartitionManager {
     if (this.#closed) return
     const { logger, meters } = this.#context
     meters.failedIsrUpdates.inc(items.length)
-    logger.warn({ partitions: items.length, error }, 'The controller did not answer ISR changes; asking again soon')
+    logger.warn({ partitions: items.length, error }, 'The controller did not respond to ISR changes; retrying soon')
     for (const item of items) {
       this.#unanswered.add(item)
       this.#submitLater(item, this.#context.limits.isrRetryMs)

@@ -54,14 +54,14 @@ export class HandOver implements AlterPartitionItem {
     const { name: partition } = this.#partition
     // A controller of an earlier version changes nothing.
     if (errorCode === ErrorCode.NONE && leader !== self.brokerId) {
-      logger.info({ partition, leader }, 'Another broker leads, since the disk of this one has no room')
+      logger.info({ partition, leader }, 'Transferred leadership to another broker because the local disk is full')
       this.isOver = true
       return undefined
     }
     if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) return limits.isrRetryMs
     const fields = { partition, error: errorInfo(errorCode).name }
     if (this.#refusals === 0)
-      logger.info(fields, 'No other broker can lead instead of this one, whose disk has no room')
+      logger.info(fields, 'The local disk is full, but no other broker can take over leadership')
     return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(this.#refusals++, 10))
   }
 }

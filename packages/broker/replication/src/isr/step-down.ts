@@ -57,7 +57,7 @@ export class StepDown implements AlterPartitionItem {
     // A controller of the first release changes nothing.
     else if (leader !== self.brokerId) {
       const fields = { partition: this.#partition.name, leader }
-      logger[level](fields, 'Gave up the leadership, since no in-sync follower is connected')
+      logger[level](fields, 'Resigned leadership because no in-sync follower is connected')
     }
   }
 }

@@ -122,7 +122,7 @@ export class LeaderStream {
       this.#servesConsumers = message.servesConsumers
     }
     if (message.takesParts) this.#takesParts = true
-    if (this.#brokerEpoch < 0) return this.#break(`follower ${this.follower} did not tell its broker epoch`)
+    if (this.#brokerEpoch < 0) return this.#break(`follower ${this.follower} did not send its broker epoch`)
     if (message.brokerEpoch > 0 && !this.#host.introduce(this)) return this.close()
     this.#isIntroduced = true
     this.#noteContact(message)
@@ -153,7 +153,7 @@ export class LeaderStream {
     const partition = this.#host.partitions.get(TopicId(request.topicId), PartitionIndex(request.partition))
     const admission = admit(partition, request, this.follower)
     if (admission.kind === 'parked') return this.#park(request)
-    invariant(partition !== undefined, 'only a known partition is admitted or refused', { request })
+    invariant(partition !== undefined, 'only a known partition can be admitted or rejected', { request })
     if (admission.kind === 'admitted') this.#begin(partition, request, admission)
     else this.#decline(partition, request, admission)
   }
@@ -219,7 +219,7 @@ export class LeaderStream {
     }
     const { partition } = session
     const { leader } = partition
-    invariant(leader?.leaderEpoch === session.leaderEpoch, 'a session ends with its leadership', {
+    invariant(leader?.leaderEpoch === session.leaderEpoch, 'a push session must end when its leadership ends', {
       partition: partition.name
     })
     const nowMs = this.#host.context.clock.monotonicMs()

@@ -304,7 +304,7 @@ export class Pusher implements SessionOwner {
     const { brokerId } = this.#context.self
     this.#context.logger.warn(
       { partition: partition.name, leader: brokerId, follower: this.#stream.follower, offset: nextOffset, bytes },
-      'A follower runs an earlier version, which cannot take a record batch of this size: it falls behind until its broker is upgraded'
+      'A follower runs an earlier version that cannot receive a record batch of this size: it will fall behind until it is upgraded'
     )
   }
 

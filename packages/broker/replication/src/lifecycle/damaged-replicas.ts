@@ -84,15 +84,14 @@ export class DamagedReplicas {
     if (damage instanceof LogDirOfflineError) {
       this.forget(partition)
       const fields = { partition: partition.name, leader, leaderEpoch, dir: damage.dir }
-      const sentence =
-        'The log of a replica is out of reach; its records are copied from the leader into another log dir'
+      const sentence = 'The log of a replica is inaccessible; copying its records from the leader into another log dir'
       return context.logger.warn(fields, sentence)
     }
     const folder = await logs.setAsideDamaged(partition.topicId, partition.index)
     this.forget(partition)
     context.logger.warn(
       { partition: partition.name, leader, leaderEpoch, folder },
-      'The damaged log of a replica was set aside, and its records are copied from the leader; remove that folder when nobody wants to look at it any more'
+      'The damaged log of a replica was set aside, and its records are being copied from the leader; remove that directory when it is no longer needed'
     )
   }
 
@@ -117,7 +116,7 @@ export class DamagedReplicas {
     damaged.refusals = 0
     damaged.withdrawnIn = leaderEpoch
     const fields = { partition: partition.name, leader, leaderEpoch, isr }
-    this.#ports.context.logger.info(fields, 'A damaged replica does not count any more')
+    this.#ports.context.logger.info(fields, 'A damaged replica was withdrawn and can no longer become leader')
     this.#ports.onWithdrawn(partition)
     return undefined
   }
@@ -127,9 +126,9 @@ export class DamagedReplicas {
     const fields = { partition: partition.name, error: errorInfo(errorCode).name }
     if (errorCode === ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE) {
       const advice =
-        'A replica cannot be used, and no other replica may lead its partition: nothing is thrown away, and the partition stays offline until another replica is back or the folder was restored'
+        'A replica is unusable, and no other replica can lead its partition: no data is discarded, and the partition stays offline until another replica returns or the directory is restored'
       if (damaged.refusals === 0) logger.error({ ...fields, reason: damaged.damage.message }, advice)
-    } else logger.info(fields, 'The controller has not counted out a damaged replica yet; asking again soon')
+    } else logger.info(fields, 'The controller has not withdrawn a damaged replica yet; retrying soon')
     return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(damaged.refusals++, 10))
   }
 }

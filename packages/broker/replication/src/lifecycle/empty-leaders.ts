@@ -86,7 +86,7 @@ export class EmptyLeaders {
       if (hasMore) {
         context.logger.warn(
           { partition: partition.name, logStartOffset: remains.startOffset, logEndOffset: remains.endOffset },
-          'The new leader has no records, so its log continues at the end of the bucket. Records that were not uploaded are lost, which may leave transactions incomplete'
+          'The new leader has no records, so its log continues after the last offset in the bucket. Records that were not uploaded are lost, which may leave transactions incomplete'
         )
       }
       onResponse(partition)

@@ -160,7 +160,7 @@ export class MetadataApplier {
     const examples = strays.slice(0, 10).map(({ topic, partition }) => `${topic}-${partition}`)
     context.logger.warn(
       { logs: strays.length, examples },
-      'Logs on disk belong to no partition of this broker; remove them by hand'
+      'Found logs on disk for partitions that are not assigned to this broker; remove them manually'
     )
   }
 

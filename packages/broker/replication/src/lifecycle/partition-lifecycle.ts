@@ -93,7 +93,7 @@ export class PartitionLifecycle implements PartitionHost {
   /** Removes the log of a partition that has moved to other brokers while this one was down. */
   removeMoved({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
-    this.#context.logger.info({ partition: name }, 'Removing a replica, which has moved to another broker')
+    this.#context.logger.info({ partition: name }, 'Removing a replica that has moved to another broker')
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
@@ -106,7 +106,7 @@ export class PartitionLifecycle implements PartitionHost {
   /** Removes the empty folder of a partition that left this broker while it was down. */
   removeUnwritten(name: string): void {
     const removal = this.#ports.logs.removeUnwritten(name).catch((error: unknown) => {
-      this.#context.logger.warn({ partition: name, error }, 'Cannot remove the empty folder of a partition')
+      this.#context.logger.warn({ partition: name, error }, 'Cannot remove the empty directory of a partition')
     })
     this.#noteDeletion(name, removal)
   }
@@ -208,7 +208,7 @@ export class PartitionLifecycle implements PartitionHost {
     const { lastEpoch } = log
     const { leaderEpoch } = partition.metadata
     if (lastEpoch < leaderEpoch) return partition.becomeLeader()
-    const reason = `its log has records of epoch ${lastEpoch} already, so it must not lead in epoch ${leaderEpoch}`
+    const reason = `its log already has records of epoch ${lastEpoch}, so it must not lead in epoch ${leaderEpoch}`
     partition.becomeOffline(reason, 'error')
   }
 
@@ -228,7 +228,7 @@ export class PartitionLifecycle implements PartitionHost {
       try {
         await this.#damaged.setAside(partition)
       } catch (error) {
-        const reason = `${damage.message} Its folder cannot be set aside: ${asError(error).message}`
+        const reason = `${damage.message} Its directory cannot be set aside: ${asError(error).message}`
         this.#takeOffline(partition, reason, 'error')
       }
     })
@@ -286,7 +286,7 @@ export class PartitionLifecycle implements PartitionHost {
       if (folder === undefined) return
       logger.warn(
         { partition: name, topicId, folder },
-        'The metadata has no replica of this partition on this broker since the quorum was recovered. Its log was renamed and is not served: read it with `gregor log dump`, and delete it when it is no longer needed'
+        'After the quorum recovery, this partition is no longer assigned to this broker. Its log was renamed and is not served: read it with `gregor log dump`, and delete it when it is no longer needed'
       )
     } catch (error) {
       logger.error({ partition: name, topicId, error }, 'Cannot rename a log that the recovered metadata does not list')

@@ -42,7 +42,7 @@ export class Resignation implements AlterPartitionItem {
     // An earlier change came first. The metadata will have it soon.
     if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) return limits.isrRetryMs
     const fields = { partition: this.#partition.name, error: errorInfo(errorCode).name }
-    logger.warn(fields, 'The controller did not take the leadership of an offline replica')
+    logger.warn(fields, 'The controller rejected the resignation of an offline leader replica')
     return undefined
   }
 

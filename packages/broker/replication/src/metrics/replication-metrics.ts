@@ -25,17 +25,17 @@ export const replicationMetrics = defineMetrics({
   underReplicatedPartitions: {
     name: 'kafka_server_replicamanager_underreplicatedpartitions',
     type: 'gauge',
-    help: 'Led partitions whose replicas are not all in sync. Replicas that they get by a move do not count.'
+    help: 'Partitions led by this broker whose replicas are not all in sync. Replicas being added by a reassignment are ignored.'
   },
   underMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_underminisrpartitioncount',
     type: 'gauge',
-    help: 'Led partitions with fewer in-sync replicas than min.insync.replicas: they refuse acks=all.'
+    help: 'Partitions led by this broker with fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all.'
   },
   atMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_atminisrpartitioncount',
     type: 'gauge',
-    help: 'Led partitions with exactly min.insync.replicas in sync.'
+    help: 'Partitions led by this broker with exactly min.insync.replicas in-sync replicas.'
   },
   isrShrinks: {
     name: 'kafka_server_replicamanager_isrshrinks_total',
@@ -50,7 +50,7 @@ export const replicationMetrics = defineMetrics({
   failedIsrUpdates: {
     name: 'kafka_server_replicamanager_failedisrupdates_total',
     type: 'counter',
-    help: 'ISR changes that the controller refused or did not answer.'
+    help: 'ISR changes that the controller rejected or did not respond to.'
   },
   bytesIn: {
     name: 'kafka_server_brokertopicmetrics_bytesin_total',
@@ -73,31 +73,31 @@ export const replicationMetrics = defineMetrics({
   bytesRejected: {
     name: 'kafka_server_brokertopicmetrics_bytesrejected_total',
     type: 'counter',
-    help: 'Bytes of record batches that were refused because they are too large.',
+    help: 'Bytes of record batches that were rejected because they are too large.',
     labels: ['topic']
   },
   conversions: {
     name: 'kafka_server_brokertopicmetrics_producemessageconversions_total',
     type: 'counter',
-    help: 'Records that this broker compressed again, because the compression.type of their topic is not the codec of the producer.',
+    help: "Records that this broker recompressed because the topic's compression.type differs from the producer's codec.",
     labels: ['topic']
   },
   produceRequests: {
     name: 'kafka_server_brokertopicmetrics_totalproducerequests_total',
     type: 'counter',
-    help: 'Partitions in requests of producers: each may carry one batch.',
+    help: 'Partition entries in produce requests. Each entry can carry one batch.',
     labels: ['topic']
   },
   fetchRequests: {
     name: 'kafka_server_brokertopicmetrics_totalfetchrequests_total',
     type: 'counter',
-    help: 'Partitions that were read for consumers.',
+    help: 'Partition reads for consumer fetch requests.',
     labels: ['topic']
   },
   failedProduces: {
     name: 'kafka_server_brokertopicmetrics_failedproducerequests_total',
     type: 'counter',
-    help: 'Batches of producers that failed or were refused. Errors that a client causes or resolves do not count, such as a moved leader or a batch that is too large.',
+    help: 'Produced batches that failed or were rejected. Errors that the client causes or resolves, such as a leader change or an oversized batch, are not counted.',
     labels: ['topic']
   },
   failedFetches: {
@@ -119,50 +119,50 @@ export const replicationMetrics = defineMetrics({
   reassigningPartitions: {
     name: 'kafka_server_replicamanager_reassigningpartitions',
     type: 'gauge',
-    help: 'Led partitions that move to other brokers.'
+    help: 'Partitions led by this broker that are being reassigned.'
   },
   reassignmentBytesIn: {
     name: 'kafka_server_brokertopicmetrics_reassignmentbytesin_total',
     type: 'counter',
-    help: 'Those of replicationbytesin for replicas that move to this broker.'
+    help: 'The part of replicationbytesin for replicas that are moving to this broker.'
   },
   reassignmentBytesOut: {
     name: 'kafka_server_brokertopicmetrics_reassignmentbytesout_total',
     type: 'counter',
-    help: 'Those of replicationbytesout for replicas that move to other brokers.'
+    help: 'The part of replicationbytesout for replicas that are moving to other brokers.'
   },
   leaderThrottledRate: {
     name: 'kafka_server_leaderreplication_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second sent to followers that leader.replication.throttled.rate limits.'
+    help: 'Bytes per second sent to followers, subject to leader.replication.throttled.rate.'
   },
   followerThrottledRate: {
     name: 'kafka_server_followerreplication_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second copied from leaders that follower.replication.throttled.rate limits.'
+    help: 'Bytes per second copied from leaders, subject to follower.replication.throttled.rate.'
   },
   delayedOperations: {
     name: 'kafka_server_delayedoperationpurgatory_numdelayedoperations',
     type: 'gauge',
-    help: 'Requests that wait: for their records to be committed (Produce), for records (Fetch), for followers (DeleteRecords).',
+    help: 'Delayed requests, waiting for their records to be committed (Produce), for new records (Fetch), or for followers (DeleteRecords).',
     labels: ['delayedOperation']
   },
   purgatorySize: {
     name: 'kafka_server_delayedoperationpurgatory_purgatorysize',
     type: 'gauge',
-    help: 'Same as numdelayedoperations, because answered requests are removed at once.',
+    help: 'Same as numdelayedoperations, because completed requests are removed immediately.',
     labels: ['delayedOperation']
   },
   maxLag: {
     name: 'kafka_server_replicafetchermanager_maxlag',
     type: 'gauge',
-    help: 'Largest lag of a follower, in records. Leaders report it; in Kafka followers do.',
+    help: 'Largest lag of a follower, in records. Reported by leaders, whereas in Kafka followers report it.',
     labels: ['clientId']
   },
   partitionUnderReplicated: {
     name: 'kafka_cluster_partition_underreplicated',
     type: 'gauge',
-    help: '1 on the leader of a partition whose replicas are not all in sync, without those that it gets by a move.',
+    help: '1 on the leader of a partition whose replicas are not all in sync, ignoring replicas being added by a reassignment.',
     labels: byPartition
   },
   partitionUnderMinIsr: {
@@ -174,7 +174,7 @@ export const replicationMetrics = defineMetrics({
   partitionAtMinIsr: {
     name: 'kafka_cluster_partition_atminisr',
     type: 'gauge',
-    help: '1 on the leader of a partition with exactly min.insync.replicas in sync.',
+    help: '1 on the leader of a partition with exactly min.insync.replicas in-sync replicas.',
     labels: byPartition
   },
   partitionReplicas: {
@@ -192,7 +192,7 @@ export const replicationMetrics = defineMetrics({
   partitionStableLag: {
     name: 'kafka_cluster_partition_laststableoffsetlag',
     type: 'gauge',
-    help: 'Records between the last stable offset and the high watermark, on the leader: an open transaction holds them back.',
+    help: 'Records between the last stable offset and the high watermark, which open transactions hold back. Reported by the leader.',
     labels: byPartition
   },
   followerLag: {
@@ -210,18 +210,18 @@ export const replicationMetrics = defineMetrics({
   catchingUp: {
     name: 'gregor_replication_stream_partitions_catching_up',
     type: 'gauge',
-    help: 'Partitions whose next records are no longer in memory, so that a follower gets them from files.',
+    help: 'Partitions for which a follower is served from disk because its next records are no longer in memory.',
     labels: ['follower']
   },
   followerBytesOut: {
     name: 'gregor_replication_follower_read_bytes_total',
     type: 'counter',
-    help: 'Bytes of record batches that consumers read where this broker follows, because it is in their rack (replica.selector.class).'
+    help: 'Bytes of record batches that consumers in the same rack read from follower replicas on this broker (replica.selector.class).'
   },
   catchUpBytesLeft: {
     name: 'gregor_replication_catchup_bytes_left',
     type: 'gauge',
-    help: 'About how many bytes a follower lacks in the partitions that this broker leads and in which it is not in sync.',
+    help: 'Approximate number of bytes by which a follower lags, over the partitions led by this broker in which it is out of sync.',
     labels: ['follower']
   },
   catchUpBytes: {
@@ -232,12 +232,12 @@ export const replicationMetrics = defineMetrics({
   catchUpLimit: {
     name: 'gregor_replication_catchup_limit_bytes',
     type: 'gauge',
-    help: 'How many bytes per second this broker now sends to followers that are not in sync, besides new records: at most replica.catchup.max.bytes.per.second, and less while that slows producers down.'
+    help: 'Current catch-up rate to out-of-sync followers in bytes per second, excluding new records. It is at most replica.catchup.max.bytes.per.second, and is reduced while catch-up slows producers down.'
   },
   partitionsLeftOut: {
     name: 'gregor_replication_partitions_without_series',
     type: 'gauge',
-    help: 'Replicas without their own series, because of metrics.partitions.max.'
+    help: 'Number of replicas that have no per-partition series because of metrics.partitions.max.'
   }
 })
 

@@ -38,7 +38,7 @@ export function refusedAppend(
 
 /** The leader has probably been replaced. Whatever it accepted would be lost, also with acks=1. */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
-  const message = `This broker is cut off from the controller and from replicas of ${name}: ask another broker for the leader`
+  const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
@@ -48,7 +48,7 @@ export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Parti
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined
   if (lacking !== undefined) return refusedAppend(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, lacking)
   const isr = partition.leader?.isr.current ?? []
-  const waitedFor = acks === -1 ? `in-sync replicas [${isr.join(', ')}]` : 'the disk of the leader'
+  const waitedFor = acks === -1 ? `in-sync replicas [${isr.join(', ')}]` : "the leader's disk"
   const message = `${partition.name}: the records up to offset ${end - 1} were appended, but ${waitedFor} did not confirm them in time`
   return refusedAppend(ErrorCode.REQUEST_TIMED_OUT, message)
 }
@@ -60,7 +60,7 @@ export function explainNotLeader(partition: Partition | undefined, errorCode: nu
   if (state.role.kind === 'offline') return `${name} is offline on this broker: ${state.role.reason}`
   if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return undefined
   const { leader, leaderEpoch } = metadata
-  if (leader === NO_BROKER) return `${name} has no leader now`
+  if (leader === NO_BROKER) return `${name} currently has no leader`
   if (leader === state.self) return `This broker is about to lead ${name} in epoch ${leaderEpoch}: try again`
   return `This broker does not lead ${name}: broker ${leader} does, in epoch ${leaderEpoch}`
 }

@@ -208,7 +208,7 @@ export class DelayedProduce implements Expiring {
   }
 
   answer(index: number, outcome: AppendOutcome): void {
-    invariant(this.#outcomes[index] === undefined, 'an entry is answered once', { index })
+    invariant(this.#outcomes[index] === undefined, 'an entry must be completed only once', { index })
     this.#outcomes[index] = outcome
     this.#unanswered--
     this.#finish()

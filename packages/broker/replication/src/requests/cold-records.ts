@@ -31,4 +31,5 @@ export type TierRemainsOf = (
   options: { readonly leaderEpoch: number; readonly isRequired: boolean; readonly signal: AbortSignal }
 ) => Promise<PartitionOrigin | undefined>
 
-export const noTierAdvice = 'the records are in the tier, and this broker lacks remote.log.storage.system.enable=true'
+export const noTierAdvice =
+  'the records are in tiered storage, but this broker does not have remote.log.storage.system.enable=true'

@@ -97,7 +97,7 @@ export class PartitionQueries {
     } catch (error) {
       this.#context.logger.error(
         { partition: led.partition.name, timestamp, error },
-        'A look-up by time could not read the log'
+        'A timestamp lookup could not read the log'
       )
       return withoutOffset(ErrorCode.KAFKA_STORAGE_ERROR)
     }

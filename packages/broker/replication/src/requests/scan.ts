@@ -60,7 +60,7 @@ function ledBy(
 ): Led {
   const led = partitions.findLed(topicId, partition, NO_EPOCH)
   if (led.ok && (leadership === undefined || led.leader === leadership)) return led
-  throw new NotLeaderError(`partition ${partition} of topic ${topicId} is not led by this broker, or not any more`)
+  throw new NotLeaderError(`partition ${partition} of topic ${topicId} is not led by this broker`)
 }
 
 function untilCommittedIsKnown({ partition, leader, log }: Led): Promise<void> {
@@ -69,7 +69,12 @@ function untilCommittedIsKnown({ partition, leader, log }: Led): Promise<void> {
     partition.committed.add(leader.epochStartOffset, {
       over: false,
       reached: resolve,
-      lost: () => reject(new NotLeaderError(`${partition.name} was lost before its leader knew what is committed`))
+      lost: () =>
+        reject(
+          new NotLeaderError(
+            `this broker lost leadership of ${partition.name} before it had established the high watermark`
+          )
+        )
     })
   })
 }

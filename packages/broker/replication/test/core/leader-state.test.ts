@@ -341,6 +341,6 @@ test('a refusal for too few in-sync replicas names who is out, since when, and w
   const leader = leaderOf([one], { nowMs: 1000 })
   attach(leader, three, 0)
   expect(explainMinIsr(leader, { where: 'orders-0', minInsyncReplicas: 2, nowMs: 13_400 })).toBe(
-    'orders-0: in-sync replicas are [1], min.insync.replicas is 2; broker 2 is out for 12 s (not connected), broker 3 is out for 12 s (catching up)'
+    'orders-0: in-sync replicas are [1], min.insync.replicas is 2; broker 2 has been out of sync for 12 s (not connected), broker 3 has been out of sync for 12 s (catching up)'
   )
 })

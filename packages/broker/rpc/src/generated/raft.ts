@@ -9,7 +9,7 @@ export const EntryKind = {
   ENTRY_KIND_CONFIG: 1,
   ENTRY_KIND_EMPTY: 2
 } as const
-/** Any number: a newer peer may know more. */
+/** Any number, because a newer peer may send additional values. */
 export type EntryKind = number
 
 export interface RaftBatch {

@@ -25,7 +25,7 @@ export function createAdmission(options: {
     if (admitted.ok) return admitted
     const level = warned === admitted.error ? 'debug' : 'warn'
     warned = admitted.error
-    logger[level]({ remote, method, reason: admitted.error }, 'refused a peer')
+    logger[level]({ remote, method, reason: admitted.error }, 'rejected a peer')
     return admitted
   }
 }

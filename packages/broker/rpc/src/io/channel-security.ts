@@ -85,10 +85,10 @@ class TlsChannels implements ChannelSecurity {
     // Other reasons are in the words of OpenSSL.
     const what = why.startsWith('showed')
       ? why
-      : `showed a certificate that is not accepted here (${why}): compare its ssl.keystore.location with ssl.truststore.location of this node`
+      : `presented a certificate that this node does not accept (${why}): compare its ssl.keystore.location with ssl.truststore.location of this node`
     this.#logger.warn(
       { node: address.nodeId, address: addressText(address) },
-      `refused to speak with a node: it ${what}`
+      `refused to connect to a node: it ${what}`
     )
   }
 }

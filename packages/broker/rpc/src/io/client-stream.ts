@@ -37,7 +37,7 @@ export function openStream<RequestInput, Response>(
       timer = setTimeout(giveUp, limits.connectTimeoutMs)
       return
     }
-    stream.finish({ kind: 'broken', message: `${peer} did not answer within ${waits * limits.connectTimeoutMs} ms` })
+    stream.finish({ kind: 'broken', message: `${peer} did not respond within ${waits * limits.connectTimeoutMs} ms` })
     call.cancel()
   }
   let timer = setTimeout(giveUp, limits.connectTimeoutMs)

@@ -81,7 +81,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
   }
 
   listen(handlers: Handlers<Incoming>): void {
-    invariant(this.#handlers === undefined, 'a stream has two listeners', { peer: this.#options.peer })
+    invariant(this.#handlers === undefined, 'a stream can have only one listener', { peer: this.#options.peer })
     this.#handlers = handlers
     if (this.#end !== undefined) return this.#report(this.#end)
     this.#options.pipe.read({

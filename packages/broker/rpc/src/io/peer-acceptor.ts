@@ -33,7 +33,7 @@ export class PeerAcceptor {
     const client = remoteText(socket)
     this.#tls.secure(socket, {
       secured: (secured, user) => {
-        const why = user === undefined ? 'showed no certificate' : whyNoNode(security, user)
+        const why = user === undefined ? 'presented no certificate' : whyNoNode(security, user)
         if (why === undefined) return onPeer(secured)
         secured.destroy()
         onRefused({ client, reason: 'no node', what: why })

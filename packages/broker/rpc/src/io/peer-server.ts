@@ -145,15 +145,15 @@ class GrpcPeerServer implements PeerServer {
 }
 
 function explainBindError(error: Error, address: string): string {
-  const where = 'the listener that controller.listener.names names'
+  const where = 'the listener named in controller.listener.names'
   if (error.message.includes('EADDRINUSE')) {
-    return `cannot listen for peers on ${address}: another process has that port; stop it, or move ${where}`
+    return `cannot listen for peers on ${address}: another process is using that port; stop it, or change the port of ${where}`
   }
   if (error.message.includes('EADDRNOTAVAIL')) {
     return `cannot listen for peers on ${address}: this host does not have that address; correct ${where}`
   }
   if (error.message.includes('EACCES')) {
-    return `cannot listen for peers on ${address}: this user may not; take a port above 1023 in ${where}`
+    return `cannot listen for peers on ${address}: permission denied; use a port above 1023 in ${where}`
   }
   return `cannot listen for peers on ${address} (${where}): ${error.message}`
 }

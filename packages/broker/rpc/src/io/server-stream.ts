@@ -47,7 +47,7 @@ export function acceptStream<Request, ResponseInput>({
   }
   call.once('end', () => setImmediate(endInPeace))
   call.once('cancelled', () => {
-    stream.finish({ kind: 'broken', message: `the stream from ${peer} broke: its connection is gone` })
+    stream.finish({ kind: 'broken', message: `the stream from ${peer} broke: its connection was lost` })
   })
   call.on('error', () => {})
   return stream

@@ -32,7 +32,7 @@ export function streamEndOf({ code, details }: GrpcStatus, peer: string): Stream
 
 /** Why a call failed, from its status. */
 export function peerErrorOf({ code, details }: GrpcStatus, peer: string, cause: unknown): PeerError {
-  if (code === Status.DEADLINE_EXCEEDED) return new PeerError('deadline', `no answer from ${peer} in time`, { cause })
+  if (code === Status.DEADLINE_EXCEEDED) return new PeerError('deadline', `no response from ${peer} in time`, { cause })
   if (refusals.has(code)) return new PeerError('refused', `refused by ${peer}: ${details}`, { cause })
   return new PeerError('broken', `the call to ${peer} failed: ${reasonOf(details)}`, { cause })
 }

@@ -34,7 +34,7 @@ export function startCall<Response>(options: Options<Response>): PendingCall<Res
       try {
         resolve(method.decodeResponse(response!))
       } catch (cause) {
-        reject(new PeerError('broken', `the answer of ${peer} cannot be decoded`, { cause }))
+        reject(new PeerError('broken', `the response from ${peer} cannot be decoded`, { cause }))
       }
     }
     const deadline = Date.now() + deadlineMs

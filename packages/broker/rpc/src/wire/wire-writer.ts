@@ -121,6 +121,6 @@ export function sizeNested(size: number): number {
 
 /** The zigzag codes of 0, -1, 1, -2 … are 0, 1, 2, 3 …: twice the magnitude, and minus one when negative. */
 function zigZagMagnitude(value: number): number {
-  if (!Number.isSafeInteger(value)) throw new RangeError(`not a whole number below 2^53 in magnitude: ${value}`)
+  if (!Number.isSafeInteger(value)) throw new RangeError(`not an integer below 2^53 in magnitude: ${value}`)
   return value < 0 ? -1 - value : value
 }

@@ -31,7 +31,7 @@ describe('a node lets in', () => {
     const { port } = await startNode({ nodeId: 1, handlers })
     const end = await collect(connectTo({ from: 2, to: 3, port }).session()).ended
     expect(end.kind).toBe('refused')
-    expect(end.message).toContain('node 2 looks for node 3 at an address where node 1 listens')
+    expect(end.message).toContain('node 2 expected node 3 at an address where node 1 listens')
   })
 
   test.each([
@@ -58,7 +58,7 @@ describe('a taken port', () => {
   test('is named, with what to do', async () => {
     const { port } = await startNode({ nodeId: 1 })
     await expect(startNode({ nodeId: 2, port })).rejects.toThrow(
-      `cannot listen for peers on 127.0.0.1:${port}: another process has that port`
+      `cannot listen for peers on 127.0.0.1:${port}: another process is using that port`
     )
   })
 })

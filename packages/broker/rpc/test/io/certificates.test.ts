@@ -119,7 +119,11 @@ describe('nodes with certificates', () => {
   })
 
   test.each([
-    ['a client of the cluster', () => securedBy(alice, { nodes: ['User:CN=node'] }), /User:CN=alice, who is no node/],
+    [
+      'a client of the cluster',
+      () => securedBy(alice, { nodes: ['User:CN=node'] }),
+      /User:CN=alice, which is not a node/
+    ],
     [
       'somebody with a certificate of his own',
       () => securedBy(strangers.issue('/CN=node').file),
@@ -169,7 +173,7 @@ describe('nodes with certificates', () => {
     const taken = await startNode({ nodeId: 1, security: await securedBy(alice, { nodes: undefined }) })
     const security = await securedBy(node)
     await ping(connectTo({ from: 2, to: 1, port: taken.port, security, logger }))
-    expect(lines).toEqual([expect.stringContaining('User:CN=alice, who is no node of this cluster')])
+    expect(lines).toEqual([expect.stringContaining('User:CN=alice, which is not a node of this cluster')])
   })
 
   test('ssl.endpoint.identification.algorithm: they need a certificate for their host, unless it is empty', async () => {
@@ -177,7 +181,7 @@ describe('nodes with certificates', () => {
     const { port } = await startNode({ nodeId: 1, security: await securedBy(elsewhere) })
     const { logger, lines } = recording()
     const strict = connectTo({ from: 2, to: 1, port, security: await securedBy(node), logger })
-    expect(String(await ping(strict))).toContain('not for the host 127.0.0.1 (DNS:elsewhere)')
+    expect(String(await ping(strict))).toContain('not valid for the host 127.0.0.1 (DNS:elsewhere)')
     expect(lines).toHaveLength(1)
     const lax = connectTo({ from: 2, to: 1, port, security: await securedBy(node, { checksHost: false }) })
     expect(await ping(lax)).toBe(1)
@@ -211,8 +215,14 @@ describe('nodes with certificates', () => {
     const back = await startNode({ nodeId: 2, security: other })
     const stream = connection.raft()
     for (const [next, line] of [
-      [authority.issue('/CN=renamed').file, /super\.users does not have User:CN=renamed: first add/],
-      [strangers.issue('/CN=node').file, /ssl\.truststore\.location does not have its issuer: first add/],
+      [
+        authority.issue('/CN=renamed').file,
+        /super\.users does not contain User:CN=renamed: add that name on all nodes first/
+      ],
+      [
+        strangers.issue('/CN=node').file,
+        /ssl\.truststore\.location does not contain its issuer: add the issuer on all nodes first/
+      ],
       [authority.issue('/CN=node').file, /new connections use the new certificate/]
     ] as const) {
       copyFileSync(next, file)

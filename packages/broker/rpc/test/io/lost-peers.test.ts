@@ -84,7 +84,7 @@ describe('a peer that goes away', () => {
     const { port } = await startMute()
     const connection = connectTo({ from: 2, to: 1, port, limits: { connectTimeoutMs: 50 } })
     const end = await collect(connection.session()).ended
-    expect(end).toEqual({ kind: 'broken', message: `node 1 at 127.0.0.1:${port} did not answer within 50 ms` })
+    expect(end).toEqual({ kind: 'broken', message: `node 1 at 127.0.0.1:${port} did not respond within 50 ms` })
     const failure = await connection.ping({ deadlineMs: 50 }).catch((error: unknown) => error)
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
@@ -99,7 +99,7 @@ describe('a peer that goes away', () => {
     proxy.freeze()
     expect(await collect(connection.follow()).ended).toMatchObject({
       kind: 'broken',
-      message: expect.stringContaining('did not answer within 500 ms')
+      message: expect.stringContaining('did not respond within 500 ms')
     })
   })
 

@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline'
 import { Replica } from './replica.ts'
 
-const usage = 'give: id folder 1=host:port 2=host:port 3=host:port; then, line by line: set KEY VALUE, get KEY, all'
+const usage =
+  'usage: id directory 1=host:port 2=host:port 3=host:port; then one command per line: set KEY VALUE, get KEY, all'
 
 function addressOf(member: string): readonly [number, { readonly host: string; readonly port: number }] {
   const [, id, host, port] = /^(\d+)=([^:]+):(\d+)$/.exec(member) ?? []

@@ -35,7 +35,7 @@ interface AclResult {
 
 const done: AclResult = { errorCode: ErrorCode.NONE, errorMessage: null }
 const invalid = (errorMessage: string): AclResult => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
-const tooMany = invalid(`One request changes at most ${REQUEST_RECORDS_MAX} ACLs`)
+const tooMany = invalid(`A request can change at most ${REQUEST_RECORDS_MAX} ACLs`)
 
 /** CreateAcls (30): the valid ones take effect together. One that exists already is no error. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponseInput> {

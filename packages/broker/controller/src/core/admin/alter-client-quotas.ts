@@ -60,7 +60,7 @@ export function alterClientQuotas(
   const results = entries.map(({ entity, ops }, index) => {
     const known = quotasOf(image, entities[index]!)
     const problem =
-      (known.entity.size < entity.length ? 'Invalid client quota entity: it has a type twice' : undefined) ??
+      (known.entity.size < entity.length ? 'Invalid client quota entity: duplicate entity type' : undefined) ??
       (twice.has(quotaEntityText(known.entity)) ? 'Ignoring duplicate entity' : undefined) ??
       entityProblem(known.entity) ??
       changesProblem(known.entity, ops)
@@ -69,7 +69,7 @@ export function alterClientQuotas(
     return { entity, errorCode: ErrorCode.NONE, errorMessage: null }
   })
   if (records.length > REQUEST_RECORDS_MAX) {
-    const errorMessage = `One request changes at most ${REQUEST_RECORDS_MAX} quotas`
+    const errorMessage = `A request can change at most ${REQUEST_RECORDS_MAX} quotas`
     const refused = entries.map(({ entity }) => ({ entity, errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
     return { records: [], response: { entries: refused } }
   }
@@ -87,7 +87,7 @@ function entityProblem(entity: QuotaEntity): string | undefined {
   if (entity.size > 1)
     return 'Invalid quota entity combination: an IP entity cannot be combined with a user or client id'
   if (address === null || isAddress(address)) return undefined
-  return `${address} is not an IP address. Quotas cannot be set for the names of hosts`
+  return `${address} is not an IP address. Quotas cannot be set for host names`
 }
 
 function changesProblem(entity: QuotaEntity, ops: readonly OpData[]): string | undefined {

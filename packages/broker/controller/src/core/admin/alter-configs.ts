@@ -63,7 +63,7 @@ function alterAll<Resource extends Altered>(request: AlterRequest<Resource>, wan
     items: request.resources,
     begin: (state) => (resource, recordsLeft) => {
       const changed = twice.has(nameOf(resource))
-        ? err(refusal(ErrorCode.INVALID_REQUEST, `Resource ${resource.resourceName} is named twice in the request`))
+        ? err(refusal(ErrorCode.INVALID_REQUEST, `Resource ${resource.resourceName} appears twice in the request`))
         : alterOne(state, resource, wantedOf)
       const outcome = changed.ok && changed.value.records.length > recordsLeft ? err(tooMany()) : changed
       const { code, message } = outcome.ok
@@ -118,5 +118,5 @@ function replacing(configs: readonly ReplacingConfig[], { keyOf }: ResourceKind)
 }
 
 function tooMany(): Refusal {
-  return refusal(ErrorCode.POLICY_VIOLATION, `One request changes at most ${REQUEST_RECORDS_MAX} configs`)
+  return refusal(ErrorCode.POLICY_VIOLATION, `A request can change at most ${REQUEST_RECORDS_MAX} configs`)
 }

@@ -53,7 +53,7 @@ export function alterPartitionReassignments(
         const name = `${wanted.topic}-${wanted.partition}`
         // The image does not have the first of two changes yet.
         const moved = named.has(name)
-          ? refuse(ErrorCode.INVALID_REQUEST, `The request names ${name} more than once.`)
+          ? refuse(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
           : reassign(state, wanted, { rules, mayChangeFactor: allowReplicationFactorChange })
         named.add(name)
         const { code, message } = moved.ok ? { code: ErrorCode.NONE, message: null } : moved.error
@@ -137,6 +137,6 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`
-  const message = `Unable to revert partition assignment for ${name} to ${reassignment.target.join(', ')}: only a replica that the move has added is in sync. Wait until one of the others is`
+  const message = `Unable to revert partition assignment for ${name} to ${reassignment.target.join(', ')}: only a newly added replica is in sync. Wait until one of the original replicas is in sync`
   return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
 }

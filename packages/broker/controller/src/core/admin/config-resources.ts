@@ -140,7 +140,8 @@ export function configChange(
   const isForOne = (key: ConfigKey | undefined): boolean =>
     key?.dynamicForListener === true || key?.whileRunning === true
   const forOne = own ? undefined : [...changed.keys()].find((name) => isForOne(kind.keyOf(name)))
-  if (forOne !== undefined) return err(refusal(ErrorCode.INVALID_REQUEST, `Set ${forOne} for one broker at a time`))
+  if (forOne !== undefined)
+    return err(refusal(ErrorCode.INVALID_REQUEST, `${forOne} can only be set for one broker at a time`))
   const { values, withoutEffect } = checked.value
   const consequences = kind.consequences?.(state, resourceName, new Map([...after, ...values])) ?? ok([])
   if (!consequences.ok) return consequences
@@ -158,7 +159,7 @@ export function configChange(
 /** Elections rely on one value for all brokers (KIP-966). */
 function ownMinIsr(): Refusal {
   const message =
-    'min.insync.replicas must be the same on all brokers: set it for all of them (with an empty name) or for a topic'
+    'min.insync.replicas must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic'
   return refusal(ErrorCode.INVALID_CONFIG, message)
 }
 

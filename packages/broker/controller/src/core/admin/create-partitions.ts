@@ -22,7 +22,7 @@ export function createPartitions(request: CreatePartitionsRequest): Operation<Cr
     items: request.topics,
     begin: (state, context) => (requested, recordsLeft) => {
       const grown = twice.has(requested.name)
-        ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${requested.name} is named twice in the request`))
+        ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${requested.name} appears twice in the request`))
         : grow(state, requested, { ...context, recordsLeft })
       const { code, message } = grown.ok ? { code: ErrorCode.NONE, message: null } : grown.error
       results.push({ name: requested.name, errorCode: code, errorMessage: message })
@@ -70,7 +70,7 @@ function countProblem(topic: TopicImage, requested: CreatePartitionsTopic, conte
     return refusal(ErrorCode.INVALID_PARTITIONS, message)
   }
   if (requested.count - have <= context.recordsLeft) return undefined
-  return refusal(ErrorCode.INVALID_PARTITIONS, `One request creates at most ${REQUEST_RECORDS_MAX} partitions`)
+  return refusal(ErrorCode.INVALID_PARTITIONS, `A request can create at most ${REQUEST_RECORDS_MAX} partitions`)
 }
 
 /** The first partition may be moving, and has more replicas meanwhile. */
@@ -111,7 +111,7 @@ function manual(
     const checked = manualReplicas(state, brokerIds)
     if (!checked.ok) return checked
     if (checked.value.length !== replicationFactor) {
-      const message = `Topic ${topic.name} has a replication factor of ${replicationFactor}, an assignment has ${brokerIds.length} replicas`
+      const message = `Topic ${topic.name} has a replication factor of ${replicationFactor}, but an assignment has ${brokerIds.length} replicas`
       return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
     }
     replicas.push(checked.value)

@@ -52,7 +52,7 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
         if (twice.has(topic.name)) refusedTwice.add(topic.name)
         const ownId = requestId === undefined ? undefined : TopicId(uuidAt(topics.length, requestId))
         const outcome = twice.has(topic.name)
-          ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} is named twice in the request`))
+          ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} appears twice in the request`))
           : createTopic(state, topic, { ...context, recordsLeft, taken, ownId, configsInForce })
         if (!taken.has(collisionKey(topic.name))) taken.set(collisionKey(topic.name), topic.name)
         topics.push(outcome.ok ? outcome.value.result : failure(topic, outcome.error))
@@ -179,11 +179,11 @@ function automatic(
   const replicationFactor =
     topic.replicationFactor === -1 ? values['default.replication.factor'] : topic.replicationFactor
   if (partitionCount < 1) {
-    const message = `A topic needs at least 1 partition, or -1 for the default of the cluster; not ${partitionCount}`
+    const message = `The number of partitions must be at least 1, or -1 for the cluster default, but is ${partitionCount}`
     return err(refusal(ErrorCode.INVALID_PARTITIONS, message))
   }
   if (replicationFactor < 1) {
-    const message = `A replication factor is at least 1, or -1 for the default of the cluster; not ${replicationFactor}`
+    const message = `The replication factor must be at least 1, or -1 for the cluster default, but is ${replicationFactor}`
     return err(refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message))
   }
   if (partitionCount > context.recordsLeft) return err(tooMany())
@@ -199,7 +199,7 @@ function manual(state: ControllerState, topic: CreatableTopic): Result<readonly 
   const replicas: Replicas[] = []
   for (const { partitionIndex, brokerIds } of [...assignments].sort((a, b) => a.partitionIndex - b.partitionIndex)) {
     if (partitionIndex !== replicas.length) {
-      const message = `The manual partition assignment must name partitions 0 to ${assignments.length - 1}, each once`
+      const message = `The manual partition assignment must list partitions 0 to ${assignments.length - 1} exactly once each`
       return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
     }
     const checked = manualReplicas(state, brokerIds)
@@ -256,7 +256,7 @@ function failure({ name }: CreatableTopic, { code, message }: Refusal): Creatabl
 function tooMany(): Refusal {
   return refusal(
     ErrorCode.POLICY_VIOLATION,
-    `One request creates at most ${REQUEST_RECORDS_MAX} partitions and configs`
+    `A request can create at most ${REQUEST_RECORDS_MAX} partitions and configs`
   )
 }
 

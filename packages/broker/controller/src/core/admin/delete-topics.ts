@@ -41,7 +41,7 @@ export function deleteTopics(request: DeleteTopicsRequest): Operation<DeleteTopi
 }
 
 const namedTwice = (topic: string): Refusal =>
-  refusal(ErrorCode.INVALID_REQUEST, `Topic ${topic} is named twice in the request`)
+  refusal(ErrorCode.INVALID_REQUEST, `Topic ${topic} appears twice in the request`)
 
 function findTopic(state: ControllerState, { name, topicId }: DeleteTopicState): TopicImage | Refusal {
   if (!state.config.values['delete.topic.enable']) {
@@ -49,7 +49,7 @@ function findTopic(state: ControllerState, { name, topicId }: DeleteTopicState):
   }
   const byId = topicId !== ZERO_TOPIC_ID
   if (byId === (name !== null)) {
-    return refusal(ErrorCode.INVALID_REQUEST, 'Name a topic to delete either by its name or by its id')
+    return refusal(ErrorCode.INVALID_REQUEST, 'Specify either the name or the id of the topic to delete')
   }
   const topic = name === null ? state.image.topics.get(TopicId(topicId)) : state.image.topicByName(name)
   if (topic !== undefined) return topic

@@ -97,7 +97,7 @@ function elect(state: ControllerState, partition: PartitionImage, election: Elec
   const needed = unclean ? !canLead(state, partition.leader) : partition.leader !== partition.replicas[0]
   if (!needed) return refusal(ErrorCode.ELECTION_NOT_NEEDED, 'The partition already has the requested leader')
   if (recordsLeft < 1) {
-    return refusal(ErrorCode.POLICY_VIOLATION, `One request elects at most ${REQUEST_RECORDS_MAX} leaders`)
+    return refusal(ErrorCode.POLICY_VIOLATION, `A request can elect at most ${REQUEST_RECORDS_MAX} leaders`)
   }
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   const usual = partitionRules(state.image, partition, rules(partition.topic), mayLead)

@@ -43,9 +43,9 @@ function factorProblem(
   }
   if (factor > all.length) {
     const closed = registered.filter((broker) => !all.includes(broker)).map(({ id }) => id)
-    return `Replication factor ${factor} needs brokers that take no new replicas (gregor.drain, cordoned.log.dirs): ${closed.join(', ')}`
+    return `Replication factor ${factor} would require brokers that do not accept new replicas (gregor.drain, cordoned.log.dirs): ${closed.join(', ')}`
   }
-  return up.length === 0 ? 'No broker is up to take the leadership of a new partition' : undefined
+  return up.length === 0 ? 'No broker is available to lead a new partition' : undefined
 }
 
 /** Checks the replicas that a client has chosen for one partition. */
@@ -55,14 +55,16 @@ export function manualReplicas(state: ControllerState, ids: readonly number[]): 
     err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
   if (replicas.length === 0) return refuse('The manual partition assignment includes an empty replica list')
   if (new Set(replicas).size < replicas.length) {
-    return refuse(`The manual partition assignment ${ids.join(',')} names a broker twice`)
+    return refuse(`The manual partition assignment ${ids.join(',')} lists a broker twice`)
   }
   const stranger = replicas.find((broker) => !state.image.brokers.has(broker))
   if (stranger !== undefined) {
     return refuse(`The manual partition assignment includes broker ${stranger}, but no such broker is registered`)
   }
   if (!replicas.some((broker) => canLead(state, broker))) {
-    return refuse(`All brokers of the manual partition assignment ${ids.join(',')} are down: none of them could lead`)
+    return refuse(
+      `All brokers of the manual partition assignment ${ids.join(',')} are down, so the partition would have no leader`
+    )
   }
   return ok(replicas)
 }

@@ -33,7 +33,7 @@ export function unregisterBroker(
     )
   }
   if (!broker.fenced) {
-    const why = 'a running broker registers anew at once. Stop it first'
+    const why = 'a running broker would register again immediately. Stop it first'
     return refuse(ErrorCode.INVALID_REQUEST, `Broker ${brokerId} is running, and ${why}`)
   }
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }

@@ -60,7 +60,7 @@ function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]):
     .map(({ feature, maxVersionLevel }) => `--feature ${feature}=${maxVersionLevel}`)
   const rest =
     options.length === 0
-      ? 'All other features in the request have at least the wanted versions: there is nothing to upgrade.'
+      ? 'All other features in the request are already at or above the requested versions: there is nothing to upgrade.'
       : `Upgrade the others with: ${options.join(' ')}`
   return ` This cluster has no ${unknown.join(' and no ')}. ${rest}`
 }
@@ -89,12 +89,12 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   const final = whyLevelIsFinal(state.image, feature)
   if (final !== undefined) return final
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
-    return 'Partitions are moving to other brokers, which that version cannot do. Wait for their end, or cancel the moves.'
+    return 'Partition reassignments are in progress, which that version does not support. Wait for them to finish, or cancel them.'
   }
   const needed = feature === gregorVersion && level < TIER_LEVEL ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
-    return 'There are ACLs for address ranges, which that version would not apply. Remove them first.'
+    return 'There are ACLs for address ranges, which that version would not enforce. Remove them first.'
   }
   const hindrance = whatHinders(state, feature, level)
   if (hindrance === undefined) return [featureRecord(feature, level)]

@@ -69,10 +69,10 @@ function explain(broker: string, left: readonly Unplaceable[]): string {
   const more = left.length > EXAMPLES_MAX ? `; and ${left.length - EXAMPLES_MAX} more` : ''
   const kinds = new Set(left.map(({ reason }) => reason.kind))
   const advice = [
-    kinds.has('brokers') && 'start another broker, or lower the number of replicas of these topics',
+    kinds.has('brokers') && 'start another broker, or lower the replication factor of these topics',
     kinds.has('racks') && 'start another broker in the same rack',
     kinds.has('hosts') && 'start a broker on another host',
-    kinds.has('disk') && 'make room on the disks of other brokers'
+    kinds.has('disk') && 'free up disk space on other brokers'
   ].filter((step) => step !== false)
-  return `Broker ${broker} cannot give away ${left.length} of its replicas: ${examples}${more}. First ${advice.join(', and ')}`
+  return `Broker ${broker} cannot move ${left.length} of its replicas to other brokers: ${examples}${more}. First ${advice.join(', and ')}`
 }

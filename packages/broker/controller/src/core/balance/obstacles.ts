@@ -25,10 +25,10 @@ export function* balanceObstacle(state: ControllerState, nowMs: number): InSlice
     if (isDraining(image, id)) continue
     if (fenced) return `broker ${id} is down`
     const openedMs = state.sessions.get(id)?.openedMs ?? nowMs
-    if (nowMs - openedMs < QUIET_MS) return `broker ${id} has started less than a minute ago, or the controller has`
+    if (nowMs - openedMs < QUIET_MS) return `broker ${id} or the controller started less than a minute ago`
   }
   const short = yield* underMinIsr(state)
-  return short === undefined ? undefined : `${short} has too few replicas in sync`
+  return short === undefined ? undefined : `${short} has too few in-sync replicas`
 }
 
 function* underMinIsr({ image, config }: ControllerState): InSlices<string | undefined> {

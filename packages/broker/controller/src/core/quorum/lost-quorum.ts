@@ -39,5 +39,5 @@ export function whyQuorumIsLost(
   const lost = voters.filter((id) => states.has(id) && hasLostLog(image, states.get(id)!))
   if (lost.length === 0 || isMajority(voters.length - lost.length, voters.length)) return undefined
   const who = lost.length === 1 ? `voter ${lost[0]} has lost its` : `voters ${lost.join(', ')} have lost their`
-  return `${who} metadata (an empty, damaged or outdated disk), and the others are no majority. Restart with the original disks if they exist; otherwise ${recoveryAdvice}`
+  return `${who} metadata (an empty, damaged or outdated disk), and the remaining voters do not form a majority. Restart with the original disks if they exist; otherwise ${recoveryAdvice}`
 }

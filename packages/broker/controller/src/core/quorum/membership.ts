@@ -50,7 +50,7 @@ export function nextJoinStep(view: QuorumView, joiner: Joiner): MembershipStep {
   if (nodeId === leaderId || directoryId === '') {
     return refused(
       ErrorCode.INVALID_REQUEST,
-      `Node ${nodeId} cannot join the quorum that it leads, nor without a directory id`
+      `Node ${nodeId} cannot join the quorum: it is already the leader, or it has no directory id`
     )
   }
   const member = members.get(nodeId)
@@ -85,7 +85,7 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
     return refused(ErrorCode.VOTER_NOT_FOUND, message)
   }
   if (member.directoryId !== directoryId) {
-    const message = `Node ${nodeId} takes part with directory ${member.directoryId}, not ${directoryId}`
+    const message = `Node ${nodeId} is a member with directory ${member.directoryId}, not ${directoryId}`
     return refused(ErrorCode.INVALID_VOTER_KEY, message)
   }
   return member.voter ? done : recordedAsVoter(view, member)
@@ -129,7 +129,7 @@ export function removalProblem(
   const remaining = conf.voters.filter((id) => id !== nodeId) as BrokerId[]
   const dead = remaining.filter((id) => !lives(id))
   if (2 * dead.length < remaining.length || remaining.length === 0) return undefined
-  const message = `Without node ${nodeId} the quorum would have no majority: ${dead.join(', ')} of ${remaining.join(', ')} are down. Remove those first`
+  const message = `Without node ${nodeId} the quorum would have no majority: ${dead.join(', ')} of ${remaining.join(', ')} are down. Remove the voters that are down first`
   return refusal(ErrorCode.INVALID_REQUEST, message)
 }
 

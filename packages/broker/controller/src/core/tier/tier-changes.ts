@@ -79,7 +79,7 @@ function empty({ image, config }: ControllerState, topicId: TopicId, { wallMs }:
   const leftover = leftoverOf(image, topicId)
   const keptMs = brokerValues(image, config.values['node.id'] as BrokerId, config)['gregor.tier.undelete.ms']
   if (leftover === undefined || (leftover.state === 'kept' && keptMs > 0 && wallMs < leftover.deletedMs + keptMs)) {
-    return refused(`The objects of the topic with id ${topicId} are to stay`)
+    return refused(`The objects of the topic with id ${topicId} must be kept`)
   }
   return ok(leftover.state === 'emptying' ? [] : [leftoverRecord(topicId, { state: 'emptying' })])
 }
@@ -99,11 +99,11 @@ function restore(
   const { name, replicationFactor } = manifest
   if (image.topics.has(topicId)) return ok([])
   const leftover = leftoverOf(image, topicId)
-  if (leftover !== undefined && leftover.state !== 'kept') return refused('Its objects are being deleted')
-  if (leftover?.deletedMs !== deletedMs) return refused('It has changed meanwhile: try again')
+  if (leftover !== undefined && leftover.state !== 'kept') return refused("The topic's objects are being deleted")
+  if (leftover?.deletedMs !== deletedMs) return refused('The deleted topic has changed in the meantime: try again')
   if (image.topicByName(name) !== undefined) {
     return refused(
-      `Another topic has the name ${name}, perhaps made by a client. Stop the clients, delete that topic, and try again`
+      `Another topic has the name ${name}, possibly auto-created by a client. Stop the clients, delete that topic, and try again`
     )
   }
   const problem = nameProblem(state, name, new Map())

@@ -40,8 +40,8 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
     if (configs.get('remote.log.delete.on.disable') === 'true')
       return ok([leftoverRecord(topicId, { state: 'emptying' })])
     return invalid(
-      'Turning remote.storage.enable off deletes the records that only the bucket has: set remote.log.delete.on.disable=true with it. ' +
-        'To keep them and only stop uploads, leave it on and set remote.log.copy.disable=true'
+      'Disabling remote.storage.enable deletes the records that exist only in the bucket: set remote.log.delete.on.disable=true to confirm. ' +
+        'To keep the records and only stop uploads, leave it enabled and set remote.log.copy.disable=true'
     )
   }
   const problem = enablingProblem(state, name, configs)
@@ -55,7 +55,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   const unaware = leftover && unawarePartition(state, topicId)
   if (unaware !== undefined) {
     return invalid(
-      `${name}-${unaware} has no leader, and its replicas may not know that their objects are deleted. Set remote.storage.enable=true when it has one`
+      `${name}-${unaware} has no leader, so its replicas may not know that their objects were deleted. Set remote.storage.enable=true once the partition has a leader`
     )
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
@@ -75,7 +75,7 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
   }
   const node = isTieredTopic(state.image, name) ? undefined : nodeWithoutBucket(state)
   if (node !== undefined) {
-    return `Node ${node} has no bucket, so a topic cannot have remote.storage.enable=true. Set remote.log.storage.system.enable=true and the gregor.tier.* lines on all nodes first`
+    return `Node ${node} has no bucket, so a topic cannot have remote.storage.enable=true. Set remote.log.storage.system.enable=true and the gregor.tier.* settings on all nodes first`
   }
   if (isInternalTopic(name)) return `The internal topic ${name} cannot have remote.storage.enable=true`
   return nodesOf(state)
@@ -102,7 +102,7 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
       const overrides = image.configOverrides(ConfigResourceType.topic, name)
       const { problem } = after(overrides)
       if (problem === undefined || problem === before(overrides).problem) continue
-      return invalid(`The tiered topic ${name} takes this default: give it a value of its own first. ${problem}`)
+      return invalid(`The tiered topic ${name} inherits this default: override it for the topic first. ${problem}`)
     }
   }
   return ok([])
@@ -112,10 +112,10 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {
-    return `Topic ${name} keeps records in a bucket, which that version cannot read. Turn its remote.storage.enable off first.`
+    return `Topic ${name} keeps records in a bucket, which that version cannot read. Disable remote.storage.enable for the topic first.`
   }
   if (leftovers(state.image).size === 0) return undefined
-  return 'The bucket has objects of deleted topics, which that version would leave there. Set gregor.tier.undelete.ms=0, and wait a quarter of an hour.'
+  return 'The bucket contains objects of deleted topics, which that version would never remove. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
 }
 
 const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { problem: string | undefined }) =>

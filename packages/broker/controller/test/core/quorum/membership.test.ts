@@ -159,7 +159,8 @@ describe('an operator', () => {
     const withoutOne = (node: BrokerId): boolean => node !== id(1)
     expect(removalProblem(view(three()), key(3, 'c'), withoutOne)).toMatchObject({
       code: ErrorCode.INVALID_REQUEST,
-      message: 'Without node 3 the quorum would have no majority: 1 of 1, 2 are down. Remove those first'
+      message:
+        'Without node 3 the quorum would have no majority: 1 of 1, 2 are down. Remove the voters that are down first'
     })
     expect(removalProblem(view(three()), key(1, 'a'), withoutOne)).toBeUndefined()
   })
