@@ -8,7 +8,7 @@ import { Kafka, logLevel, Partitioners, type Producer, type ProducerConfig } fro
 import { type LiveOptions, runMigrateLive } from '@gregor/cli/io/migrate-live'
 import type { Session } from '@gregor/admin'
 import { commitOffsets } from '@gregor/admin/groups'
-import { Cluster, dialWith, parseBootstrap, patiently } from '@gregor/client'
+import { Cluster, dialWith, parseBootstrap, retry } from '@gregor/client'
 import { createCluster, type TestCluster } from '@gregor/testing'
 import { until } from '../support/until.ts'
 
@@ -72,7 +72,7 @@ const orders = (length: number) => ({
 
 async function commit(cluster: TestCluster, offset: number): Promise<void> {
   const session = sessionAt(cluster)
-  await patiently(session, async () =>
+  await retry(session, async () =>
     commitOffsets(await session.cluster.coordinator('billing', session.pause), 'billing', [
       { topic: 'orders', partition: 0, offset }
     ])

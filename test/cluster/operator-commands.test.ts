@@ -292,7 +292,7 @@ describe('what is wrong is said in one line, with the next step', () => {
       const [port] = await freePorts(1)
       expect(await failure(['topics', 'list', option, `127.0.0.1:${port}`])).toEqual({
         code: 1,
-        message: `gregor: nothing listens at 127.0.0.1:${port}; is the cluster running? \`npm start\` starts one on this machine; --bootstrap or GREGOR_BOOTSTRAP names another`
+        message: `gregor: nothing listens at 127.0.0.1:${port}; is the cluster running? Start one on this machine with \`npm start\`, or use --bootstrap or GREGOR_BOOTSTRAP to connect to other brokers`
       })
     }
   )
@@ -309,7 +309,7 @@ describe('what is wrong is said in one line, with the next step', () => {
   test.each(['adminPort', 'rpcPort'] as const)('what listens is a %s of ours', async (kind) => {
     const address = `127.0.0.1:${cluster.layout.brokers[0]![kind]}`
     const { message } = await failure(['brokers', '--bootstrap', address])
-    expect(message).toMatch(/closed the connection without an answer \(is that a port for Kafka clients.*--bootstrap/)
+    expect(message).toMatch(/closed the connection without a response \(is that a port for Kafka clients.*--bootstrap/)
     expect(message).toContain(address)
   })
 
@@ -319,7 +319,7 @@ describe('what is wrong is said in one line, with the next step', () => {
     const { port } = silent.address() as { port: number }
     const { message } = await failure(['brokers', '--bootstrap', `127.0.0.1:${port}`, '--timeout', '1'])
     silent.close()
-    expect(message).toContain(`127.0.0.1:${port} did not answer within 1000 ms; --timeout sets a longer time`)
+    expect(message).toContain(`127.0.0.1:${port} did not respond within 1000 ms; use --timeout to wait longer`)
   })
 })
 

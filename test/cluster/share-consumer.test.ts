@@ -8,7 +8,7 @@ import type { TerminalSession } from '../../packages/apps/cli/src/terminal-sessi
 import { applyConfigs } from '@gregor/admin/configs'
 import { findShareGroup } from '@gregor/admin/groups'
 import { beginAtEarliest } from '@gregor/admin/queues'
-import { Cluster, type Delivery, dialWith, parseBootstrap, patiently, ShareConsumer } from '@gregor/client'
+import { Cluster, type Delivery, dialWith, parseBootstrap, retry, ShareConsumer } from '@gregor/client'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { createCluster, type TestCluster } from '@gregor/testing'
 import { until } from '../support/until.ts'
@@ -62,7 +62,7 @@ async function queue(
     const values = Array.from({ length: jobs }, () => 'job')
     await sendJobs(session, { topic: name, jobs: values }, { partition, lines: 'text', compression: 'zstd' })
   }
-  await patiently(session, () => beginAtEarliest(session, { group: name, topics: [name] }))
+  await retry(session, () => beginAtEarliest(session, { group: name, topics: [name] }))
   return join(name, clock)
 }
 
@@ -174,7 +174,7 @@ test('follows its leaders and its coordinator when a broker dies', async () => {
   expect(await accept(consumer, there)).not.toContain('done')
   expect(await take(consumer, 1)).toMatchObject([{ partition: there[0]!.partition }])
   const members = () =>
-    patiently(
+    retry(
       session,
       async () => (await findShareGroup(await session.cluster.coordinator('moving', session.pause), 'moving'))?.members
     )

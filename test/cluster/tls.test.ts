@@ -62,7 +62,7 @@ describe('a cluster with TLS', () => {
   })
 
   test('says what a command lacks', async () => {
-    expect((await gregor(['brokers'])).stderr).toMatch(/--command-config sets up TLS/)
+    expect((await gregor(['brokers'])).stderr).toMatch(/use --command-config to set up TLS/)
     const anonymous = await gregor(['brokers'], { config: `${clientConfig}.anonymous` })
     expect(anonymous.stderr).toMatch(/ssl\.keystore\.location/)
     const foreign = join(authority.folder, 'foreign.properties')

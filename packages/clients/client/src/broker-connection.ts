@@ -109,6 +109,8 @@ export class BrokerConnection implements Connection {
     if (served !== undefined && version >= least) return version
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new KafkaError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`)
+    throw new KafkaError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`, {
+      retriable: false
+    })
   }
 }

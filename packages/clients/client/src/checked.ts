@@ -10,7 +10,7 @@ export function answerText(code: number, message?: string | null): string {
 /** Throws a KafkaError when `code` is an error; `what` names the request. */
 export function checked(code: number, what: string, message?: string | null): void {
   if (code === ErrorCode.NONE) return
-  throw new KafkaError(`${what}: ${answerText(code, message)}`, { code: code })
+  throw new KafkaError(`${what}: ${answerText(code, message)}`, { code })
 }
 
 /** Undefined when the user lacks the right for what was asked. */

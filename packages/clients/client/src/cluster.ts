@@ -2,10 +2,12 @@ import { addressText, ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { MetadataApi, type MetadataResponse, type MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
-import { KafkaError } from './errors.ts'
 import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, Dial } from './connection.ts'
+import { ClusterUnreachableError, KafkaError } from './errors.ts'
+import { leadersIn, noLeader } from './leaders.ts'
+import { partitionText, type TopicPartition } from './partitions.ts'
 
 /** A broker in the cluster's metadata. */
 export interface BrokerEndpoint extends Address {
@@ -13,22 +15,30 @@ export interface BrokerEndpoint extends Address {
   readonly rack: string | null
 }
 
-/** The type of key for a group in FindCoordinator. */
-const GROUP_KEY = 0
+/** Key types of FindCoordinator. */
+const keyTypes = { group: 0, transaction: 1 } as const
+
+export interface ClusterOptions {
+  readonly bootstrap: readonly Address[]
+  readonly dial: Dial
+  /** Returns the front end's advice, which is appended to the error if no broker is reachable. */
+  readonly advice?: (failures: readonly KafkaError[]) => string
+}
 
 /** A cluster with one connection to each broker, opened when it is first needed. */
 export class Cluster {
   readonly #bootstrap: readonly Address[]
   readonly #dial: Dial
-  readonly #advice: string | undefined
+  readonly #advice: ClusterOptions['advice']
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #separate = new Set<Connection>()
+  /** Cached leaders by topic, and within a topic by `partitionText`. */
+  readonly #leaders = new Map<string, Promise<ReadonlyMap<string, number>>>()
   #isClosed = false
   #brokers: ReadonlyMap<number, BrokerEndpoint> | undefined
   #any: Connection | undefined
 
-  /** `advice`: what to do when no broker answers; by default what helps on the command line. */
-  constructor(options: { readonly bootstrap: readonly Address[]; readonly dial: Dial; readonly advice?: string }) {
+  constructor(options: ClusterOptions) {
     this.#bootstrap = options.bootstrap
     this.#dial = options.dial
     this.#advice = options.advice
@@ -47,15 +57,9 @@ export class Cluster {
         failures.push(error)
       }
     }
-    const said = [...new Set(failures.map(({ message }) => message))].join('; ')
-    if (this.#advice !== undefined) throw new KafkaError(`${said}; ${this.#advice}`)
-    // Something runs there when it closes the connection or answers in another protocol.
-    const running = failures.some(({ message }) => message.includes('a port for Kafka clients'))
-    throw new KafkaError(
-      running
-        ? `${said}; --bootstrap or GREGOR_BOOTSTRAP names other brokers`
-        : `${said}; is the cluster running? \`npm start\` starts one on this machine; --bootstrap or GREGOR_BOOTSTRAP names another`
-    )
+    const reasons = new Set(failures.map(({ message }) => message))
+    if (this.#advice !== undefined) reasons.add(this.#advice(failures))
+    throw new ClusterUnreachableError([...reasons].join('; '))
   }
 
   /** A connection to an address, shared by all callers. */
@@ -125,11 +129,26 @@ export class Cluster {
 
   /** Metadata of one topic; throws a KafkaError when it does not exist. */
   async topic(name: string): Promise<MetadataResponseTopic> {
-    const { topics } = await this.metadata([name])
-    const topic = topics[0]
+    const metadata = await this.metadata([name])
+    const topic = metadata.topics[0]
     if (topic === undefined || topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw unknownTopic(name)
     checked(topic.errorCode, `topic ${name}`)
+    this.#leaders.set(name, Promise.resolve(leadersIn(metadata)))
     return topic
+  }
+
+  /** Runs `request` against the partition's leader. Leaders are cached until a request for their topic fails. */
+  async withLeader<Value>(place: TopicPartition, request: (leader: Connection) => Promise<Value>): Promise<Value> {
+    const leaders = this.#leaders.get(place.topic) ?? this.metadata([place.topic]).then(leadersIn)
+    this.#leaders.set(place.topic, leaders)
+    try {
+      const leader = (await leaders).get(partitionText(place))
+      if (leader === undefined) throw noLeader(place)
+      return await request(await this.broker(leader))
+    } catch (error) {
+      if (this.#leaders.get(place.topic) === leaders) this.#leaders.delete(place.topic)
+      throw error
+    }
   }
 
   /** A connection to the coordinator of a group; waits a little while the coordinator changes. */
@@ -142,23 +161,27 @@ export class Cluster {
     group: string,
     pause: (delayMs: number) => Promise<void>
   ): Promise<Pick<BrokerEndpoint, 'id' | 'host' | 'port'>> {
-    for (let triesLeft = 20; ; triesLeft--) {
-      const connection = await this.any()
-      const answer = await connection.request(
-        FindCoordinatorApi,
-        { keyType: GROUP_KEY, coordinatorKeys: [group] },
-        { min: 4 }
-      )
-      const found = answer.coordinators[0]
-      if (found === undefined) throw new KafkaError(`group ${group}: the broker named no coordinator`)
-      if (found.errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE && triesLeft > 0) {
-        await pause(250)
-        continue
+    for (let attemptsLeft = 20; ; attemptsLeft--) {
+      try {
+        return await this.#findCoordinator('group', group)
+      } catch (error) {
+        const isElecting = error instanceof KafkaError && error.code === ErrorCode.COORDINATOR_NOT_AVAILABLE
+        if (!isElecting || attemptsLeft === 0) throw error
       }
-      checked(found.errorCode, `the coordinator of group ${group}`, found.errorMessage)
-      const { nodeId: id, host, port } = found
-      return { id, host, port }
+      await pause(250)
     }
+  }
+
+  async transactionCoordinator(transactionalId: string): Promise<Connection> {
+    return this.at(await this.#findCoordinator('transaction', transactionalId))
+  }
+
+  async #findCoordinator(kind: keyof typeof keyTypes, key: string): Promise<Omit<BrokerEndpoint, 'rack'>> {
+    const message = { keyType: keyTypes[kind], coordinatorKeys: [key] }
+    const [found] = (await (await this.any()).request(FindCoordinatorApi, message, { min: 4 })).coordinators
+    if (found === undefined) throw new KafkaError(`${kind} ${key}: the broker returned no coordinator`)
+    checked(found.errorCode, `the coordinator of ${kind} ${key}`, found.errorMessage)
+    return { id: found.nodeId, host: found.host, port: found.port }
   }
 
   close(): void {

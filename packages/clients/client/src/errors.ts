@@ -26,3 +26,6 @@ export class InvalidInputError extends KafkaError {
     super(message, { retriable: false })
   }
 }
+
+/** Neither a bootstrap address nor any known broker accepted a connection. */
+export class ClusterUnreachableError extends KafkaError {}

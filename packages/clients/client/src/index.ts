@@ -7,6 +7,13 @@ export { answerText, checked, ifAllowed } from './checked.ts'
 export { Cluster, unknownTopic } from './cluster.ts'
 export type { Connection } from './connection.ts'
 export { type Assignment, GroupMember, type MemberOptions } from './consumer/group-member.ts'
+export {
+  type CommittedOffset,
+  fetchCommitted,
+  type GroupIdentity,
+  noMember,
+  sendCommit
+} from './consumer/group-offsets.ts'
 export { failureText, type Fetched, PartitionReader } from './consumer/reader.ts'
 export type { ClientContext } from './context.ts'
 export { InvalidInputError, KafkaError } from './errors.ts'
@@ -20,14 +27,24 @@ export {
 export { ClientTls } from './io/client-tls.ts'
 export { type DialOptions, dialWith, openSocket } from './io/dial.ts'
 export { byLeader, leadersOf } from './leaders.ts'
-export { failedLeaderLogs, listOffsets, logPlace, type OffsetAnswer } from './offsets.ts'
+export {
+  endOffsets,
+  failedLeaderLogs,
+  type Isolation,
+  listOffsets,
+  logPlace,
+  type OffsetAnswer,
+  offsetsAt,
+  requireOffsets
+} from './offsets.ts'
 export { byPlace, byTopic, partitionText, type TopicPartition } from './partitions.ts'
-export { patiently } from './patiently.ts'
-export { BatchSender, type Producer, RefusedError, type Written } from './producer/batch-sender.ts'
+export type { RecordMetadata } from './producer/batch.ts'
 export { holdBack } from './producer/hold-back.ts'
-export { PartitionQueues } from './producer/partition-queues.ts'
 export { partitionOfKey } from './producer/partitioner.ts'
-export { PartitionWriter } from './producer/writer.ts'
+export { RecordRejectedError } from './producer/produce-request.ts'
+export { ProducerIdPool } from './producer/producer-ids.ts'
+export { DEFAULT_BATCH_BYTES_MAX, Producer, type ProducerRecord } from './producer/producer.ts'
+export { isTransient, retry } from './retry.ts'
 export type { SaslLogin } from './sasl/log-in.ts'
 export { saslLogin } from './sasl/login-settings.ts'
 export type { Delivery, Outcome, Verdict } from './share/deliveries.ts'

@@ -1,6 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import type { Cluster } from './cluster.ts'
+import { KafkaError } from './errors.ts'
 import { type TopicPartition, partitionText } from './partitions.ts'
 
 /** Leaders by `partitionText`; leaves out partitions that have none or do not exist. */
@@ -36,4 +37,11 @@ export function byLeader<Item extends TopicPartition>(
     else known.push(item)
   }
   return groups
+}
+
+export function noLeader(place: TopicPartition): KafkaError {
+  const name = partitionText(place)
+  return new KafkaError(`${name} has no leader; run \`gregor why ${name}\` to see why`, {
+    code: ErrorCode.LEADER_NOT_AVAILABLE
+  })
 }

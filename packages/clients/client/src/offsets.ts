@@ -1,9 +1,11 @@
 import { ErrorCode } from '@gregor/protocol'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { atLeaders } from './at-leaders.ts'
+import { checked } from './checked.ts'
 import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
-import { byLeader, leadersOf } from './leaders.ts'
+import type { FetchPosition } from './fetch.ts'
+import { byLeader, leadersOf, noLeader } from './leaders.ts'
 import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
 
 /** Timestamps that stand for a position in the log (ListOffsets). */
@@ -11,6 +13,10 @@ export const logPlace = { latest: -1, earliest: -2, earliestLocal: -4, earliestP
 
 /** The replica id of a consumer. */
 const CONSUMER_REPLICA_ID = -1
+
+export interface Isolation {
+  readonly readCommitted?: boolean
+}
 
 export interface OffsetAnswer {
   /** -1: no record has this timestamp or a later one. */
@@ -74,4 +80,41 @@ async function listOffsetsAt(
       { offset: errorCode === ErrorCode.NONE ? offset : -1, errorCode }
     ])
   )
+}
+
+/** The offset in each partition for a timestamp or a `logPlace`. */
+export async function offsetsAt(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+  isolation: Isolation = {}
+): Promise<FetchPosition[]> {
+  if (timestamp < 0) return requireOffsets(partitions, await listOffsets(cluster, partitions, timestamp, isolation))
+  const ends = await endOffsets(cluster, partitions, isolation)
+  const offsets = requireOffsets(partitions, await listOffsets(cluster, partitions, timestamp))
+  // No record has this timestamp or a later one: start at the end.
+  return offsets.map((position, index) => (position.offset < 0 ? ends[index]! : position))
+}
+
+/** The current end of each partition; for read_committed the last stable offset. */
+export async function endOffsets(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  isolation: Isolation = {}
+): Promise<FetchPosition[]> {
+  return requireOffsets(partitions, await listOffsets(cluster, partitions, logPlace.latest, isolation))
+}
+
+/** The offsets in the order of the partitions; throws a KafkaError for a partition without one. */
+export function requireOffsets(
+  partitions: readonly TopicPartition[],
+  answers: ReadonlyMap<string, { readonly offset: number; readonly errorCode: number }>
+): FetchPosition[] {
+  return partitions.map(({ topic, partition }) => {
+    const name = partitionText({ topic, partition })
+    const answer = answers.get(name)
+    if (answer === undefined) throw noLeader({ topic, partition })
+    checked(answer.errorCode, name)
+    return { topic, partition, offset: answer.offset }
+  })
 }

@@ -69,9 +69,13 @@ describe('a cluster', () => {
   })
 
   test('that nobody answers for is told with all that was tried, and the next step', async () => {
-    const cluster = new Cluster({ bootstrap, dial: fakeNet().dial })
+    const cluster = new Cluster({
+      bootstrap,
+      dial: fakeNet().dial,
+      advice: ({ length }) => `check these ${length} addresses`
+    })
     await expect(cluster.any()).rejects.toThrow(
-      /^nothing listens at a:1; nothing listens at b:2; is the cluster running\? `npm start` starts one on this machine/
+      /^nothing listens at a:1; nothing listens at b:2; check these 2 addresses$/
     )
   })
 

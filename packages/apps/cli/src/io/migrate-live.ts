@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { asError, parseAddress } from '@gregor/base'
 import type { Report, Session } from '@gregor/admin'
 import { Cluster, dialWith, InvalidInputError, parseBootstrap } from '@gregor/client'
+import { dialAdvice } from './advice.ts'
 import { CommandError } from '../errors.ts'
 import { clientAddress } from '../commands/migrate-live/kafka-address.ts'
 import { migrateLive } from '../commands/migrate-live/mirror.ts'
@@ -25,9 +26,14 @@ export async function runMigrateLive({ cluster: gregor, pause }: Session, option
   const client = await textOf(fromConfig)
   const security = fromConfig === undefined ? {} : await securityOf(fromConfig)
   const kafka = new Cluster({
-    bootstrap: parseBootstrap(bootstrap),
-    dial: dialWith({ timeoutMs: options.timeout * 1000, ...security }),
-    advice: 'is Kafka running? --from HOST:PORT names one of its brokers, and --from-config a file for TLS or a login'
+    bootstrap: parseBootstrap(bootstrap, '--from'),
+    dial: dialWith({
+      timeoutMs: options.timeout * 1000,
+      advice: { ...dialAdvice, tls: 'use --from-config to set up TLS' },
+      ...security
+    }),
+    advice: () =>
+      'is Kafka running? --from HOST:PORT names one of its brokers, and --from-config a file for TLS or a login'
   })
   try {
     return await migrateLive(

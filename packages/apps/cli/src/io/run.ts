@@ -5,6 +5,7 @@ import { asError } from '@gregor/base'
 import { adminIn, linesOf, type Report } from '@gregor/admin'
 import { Cluster, dialWith, parseBootstrap } from '@gregor/client'
 import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
+import { bootstrapAdvice, dialAdvice } from './advice.ts'
 import type { ClientSecurity } from './command-config.ts'
 import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
@@ -33,8 +34,12 @@ export async function runOnCluster(
     const statusLine = new StatusLine(process.stderr, () => performance.now())
     const { commandConfig, timeout } = options
     const security = commandConfig === undefined ? {} : await securityOf(commandConfig)
-    const dialing = { timeoutMs: timeout * 1000, ...security }
-    const cluster = new Cluster({ bootstrap: parseBootstrap(options.bootstrap), dial: dialWith(dialing) })
+    const dialing = { timeoutMs: timeout * 1000, advice: dialAdvice, ...security }
+    const cluster = new Cluster({
+      bootstrap: parseBootstrap(options.bootstrap, '--bootstrap'),
+      dial: dialWith(dialing),
+      advice: bootstrapAdvice
+    })
     let input: typeof process.stdin | undefined
     try {
       return await command({

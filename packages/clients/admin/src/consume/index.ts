@@ -1,1 +1,1 @@
-export { endOffsets, found, offsetsAt, startOffsets } from './start.ts'
+export { startOffsets } from './start.ts'

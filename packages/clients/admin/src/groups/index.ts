@@ -1,13 +1,5 @@
 export { allGroups, type ListedGroup } from './all-groups.ts'
-export {
-  commitOffsets,
-  type CommittedOffset,
-  committedOffsets,
-  fetchCommitted,
-  noMember,
-  offsetsByPartition,
-  sendCommit
-} from './committed.ts'
+export { commitOffsets, committedOffsets, offsetsByPartition } from './committed.ts'
 export { deleteGroup } from './delete.ts'
 export { describeGroup, withMembers } from './describe.ts'
 export { describeHistories, type GroupHistory } from './history.ts'

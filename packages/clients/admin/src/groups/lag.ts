@@ -4,6 +4,7 @@ import {
   atLeaders,
   checked,
   type Cluster,
+  type CommittedOffset,
   type Connection,
   listOffsets,
   logPlace,
@@ -15,7 +16,7 @@ import { ErrorCode } from '@gregor/protocol'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { allGroups, type ListedGroup } from './all-groups.ts'
-import { type CommittedOffset, offsetsOfGroups } from './committed.ts'
+import { offsetsOfGroups } from './committed.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { offsetsOfShareGroups, type ShareOffset } from './share-offsets.ts'
 

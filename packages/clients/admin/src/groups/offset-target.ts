@@ -1,9 +1,17 @@
-import { type Connection, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  type CommittedOffset,
+  type Connection,
+  KafkaError,
+  listOffsets,
+  logPlace,
+  partitionText,
+  requireOffsets,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { found } from '../consume/start.ts'
-import { type CommittedOffset, committedOffsets, offsetsByPartition } from './committed.ts'
+import { committedOffsets, offsetsByPartition } from './committed.ts'
 import { shareOffsets, startsIn } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
@@ -50,8 +58,8 @@ type Reach = Pick<Session, 'cluster' | 'pause'>
 export async function offsetChanges(session: Reach, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
-  const starts = found(wanted, await listOffsets(cluster, wanted, logPlace.earliest))
-  const ends = found(wanted, await listOffsets(cluster, wanted, logPlace.latest))
+  const starts = requireOffsets(wanted, await listOffsets(cluster, wanted, logPlace.earliest))
+  const ends = requireOffsets(wanted, await listOffsets(cluster, wanted, logPlace.latest))
   const before = offsetsByPartition(request.committed)
   return wanted.map(({ topic, partition, offset }, index) => {
     const end = ends[index]!.offset
@@ -74,7 +82,10 @@ async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest):
       return allAt(target.offset)
     case 'time': {
       // Negative timestamps stand for places in the log.
-      const offsets = found(partitions, await listOffsets(cluster, partitions, Math.max(0, target.timestampMs)))
+      const offsets = requireOffsets(
+        partitions,
+        await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
+      )
       // No record has this timestamp or a later one: use the end.
       return offsets.map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
     }

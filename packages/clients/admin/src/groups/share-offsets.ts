@@ -3,6 +3,7 @@ import {
   byPlace,
   byTopic,
   checked,
+  type CommittedOffset,
   type Connection,
   KafkaError,
   partitionText,
@@ -12,7 +13,6 @@ import { ErrorCode } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { Session } from '../session.ts'
-import type { CommittedOffset } from './committed.ts'
 
 /** Where a share group stands in a partition, as its share coordinator has saved it. */
 export interface ShareOffset extends TopicPartition {

@@ -1,8 +1,15 @@
-import { type Connection, ifAllowed, KafkaError, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  type Connection,
+  ifAllowed,
+  KafkaError,
+  logPlace,
+  offsetsAt,
+  partitionText,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { applyConfigs } from '../configs/alter.ts'
-import { offsetsAt } from '../consume/start.ts'
 import { setStartOffsets, shareOffsets } from '../groups/share-offsets.ts'
 import { findAnyGroup } from '../groups/state.ts'
 import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'

@@ -1,6 +1,14 @@
-import { type FetchPosition, KafkaError, logPlace, PartitionReader, partitionText, patiently } from '@gregor/client'
+import {
+  endOffsets,
+  type FetchPosition,
+  KafkaError,
+  logPlace,
+  offsetsAt,
+  PartitionReader,
+  partitionText,
+  retry
+} from '@gregor/client'
 import type { Session } from '../session.ts'
-import { endOffsets, offsetsAt } from '../consume/start.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
 import { setStartOffsets, shareOffsets, startsIn } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
@@ -83,7 +91,7 @@ export class DeadLetterReader {
     // What was sent has to be marked, even after Ctrl-C.
     const stopping = new AbortController().signal
     const session = { ...this.#session, stopping, pause: (delayMs: number) => this.#session.pause(delayMs, stopping) }
-    await patiently(session, () => setStartOffsets(session, redriveGroupOf(this.group), positions))
+    await retry(session, () => setStartOffsets(session, redriveGroupOf(this.group), positions))
   }
 
   async #load(): Promise<void> {
@@ -92,7 +100,7 @@ export class DeadLetterReader {
     const marker = redriveGroupOf(this.group)
     this.#starts = await offsetsAt(cluster, partitions, logPlace.earliest)
     this.#ends = offsetsByPartition(await endOffsets(cluster, partitions))
-    const saved = await patiently(this.#session, async () =>
+    const saved = await retry(this.#session, async () =>
       startsIn(await shareOffsets(await cluster.coordinator(marker, pause), marker))
     )
     this.#marks = offsetsByPartition(saved)

@@ -77,7 +77,7 @@ export class GroupMember {
     this.#options = options
     this.#coordinator = new CoordinatorLink(session, options.group, {
       apiKey: ConsumerGroupHeartbeatApi.key,
-      lack: 'does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0'
+      lack: 'does not support consumer groups of KIP-848; they require Gregor or Kafka 4.0'
     })
     this.id = session.newId()
     session.stopping.addEventListener('abort', this.#wake, { once: true })

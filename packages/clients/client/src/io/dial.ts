@@ -23,14 +23,16 @@ export interface DialOptions {
   readonly tls?: ClientTls | undefined
   /** Undefined = without a login. */
   readonly sasl?: SaslLogin | undefined
+  /** The front end's advice, appended to the errors for a response timeout and for a listener that may require TLS. */
+  readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
 /** Connects over TCP or TLS, and logs in. */
-export function dialWith({ timeoutMs, tls, sasl }: DialOptions): Dial {
+export function dialWith({ timeoutMs, tls, sasl, advice }: DialOptions): Dial {
   return async (address) => {
     const tcp = await openSocket(address, timeoutMs)
     const socket = tls === undefined ? tcp : await tls.secure(tcp, address, timeoutMs)
-    const wire = new SocketWire({ socket, address, timeoutMs, tls: tls !== undefined })
+    const wire = new SocketWire({ socket, address, timeoutMs, tls: tls !== undefined, advice })
     try {
       const versions = await handshake(wire, address)
       const connection = new BrokerConnection(wire, address, versions)
@@ -85,6 +87,7 @@ class SocketWire implements Wire {
   readonly #place: string
   readonly #timeoutMs: number
   readonly #tls: boolean
+  readonly #advice: DialOptions['advice']
   readonly #waiting = new Map<number, Waiting>()
   #correlationId = 0
   #ended = false
@@ -96,9 +99,11 @@ class SocketWire implements Wire {
     readonly address: Address
     readonly timeoutMs: number
     readonly tls: boolean
+    readonly advice: DialOptions['advice']
   }) {
     const { socket, address, timeoutMs } = options
     this.#tls = options.tls
+    this.#advice = options.advice
     this.#socket = socket
     this.#place = addressText(address)
     this.#timeoutMs = timeoutMs
@@ -124,7 +129,8 @@ class SocketWire implements Wire {
       if (this.#ended) return reject(new KafkaError(this.#closed()))
       const timeoutMs = this.#timeoutMs + extraMs
       const timer = setTimeout(() => {
-        this.#fail(`${this.#place} did not answer within ${timeoutMs} ms; --timeout sets a longer time`)
+        const advice = this.#advice === undefined ? '' : `; ${this.#advice.timeout}`
+        this.#fail(`${this.#place} did not respond within ${timeoutMs} ms${advice}`)
       }, timeoutMs)
       this.#waiting.set(correlationId, { resolve, reject, timer })
       this.#write(encode(correlationId))
@@ -150,8 +156,8 @@ class SocketWire implements Wire {
     if (this.#heard) return `${this.#place} closed the connection; see its log`
     const why = this.#tls
       ? 'does it accept the certificate in ssl.keystore.location?'
-      : 'is that a port for Kafka clients, without TLS and SASL? --command-config sets up TLS'
-    return `${this.#place} closed the connection without an answer (${why}); see its log`
+      : `is that a port for Kafka clients, without TLS and SASL? ${this.#advice?.tls ?? ''}`.trimEnd()
+    return `${this.#place} closed the connection without a response (${why}); see its log`
   }
 
   #write(chunks: readonly Buffer[]): void {

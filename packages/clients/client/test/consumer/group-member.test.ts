@@ -196,7 +196,7 @@ describe('a member of a group', () => {
 
   test('says at once that brokers are too old', async () => {
     await expect(scripted([], { served: [] }).member.join()).rejects.toThrow(
-      '127.0.0.1:1 does not support consumer groups of KIP-848; --group needs Gregor or Kafka 4.0'
+      '127.0.0.1:1 does not support consumer groups of KIP-848; they require Gregor or Kafka 4.0'
     )
   })
 

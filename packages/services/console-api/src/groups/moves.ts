@@ -1,5 +1,5 @@
-import { type CommittedOffset, offsetsByPartition } from '@gregor/admin/groups'
-import { partitionText, type TopicPartition } from '@gregor/client'
+import { offsetsByPartition } from '@gregor/admin/groups'
+import { type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import { HttpError } from '@gregor/http'
 import type { Fields } from '../fields.ts'
 import type { OffsetMove } from './answers.ts'

@@ -2,13 +2,12 @@ import { groupBy } from '@gregor/base'
 import {
   alterShareOffsets,
   commitOffsets,
-  type CommittedOffset,
   committedOffsets,
   type GroupState,
   shareOffsets,
   startsIn
 } from '@gregor/admin/groups'
-import { byTopic, checked, type Connection, partitionText } from '@gregor/client'
+import { byTopic, checked, type CommittedOffset, type Connection, partitionText } from '@gregor/client'
 import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
 import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { destinations, type Move } from './moves.ts'

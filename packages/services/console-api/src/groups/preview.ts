@@ -1,13 +1,12 @@
 import { parseSearchTime } from '@gregor/admin'
 import {
-  type CommittedOffset,
   findAnyGroup,
   namedPartitions,
   type OffsetChange,
   offsetChanges,
   type OffsetTarget
 } from '@gregor/admin/groups'
-import { partitionText } from '@gregor/client'
+import { type CommittedOffset, partitionText } from '@gregor/client'
 import { type HttpRequest, rights } from '@gregor/http'
 import { Fields } from '../fields.ts'
 import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'

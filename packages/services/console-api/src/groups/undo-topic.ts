@@ -1,10 +1,16 @@
 import type { Session } from '@gregor/admin'
-import { found } from '@gregor/admin/consume'
 import { createTopic } from '@gregor/admin/topics'
-import { checked, FetchedRecords, fetchRecords, KafkaError, listOffsets } from '@gregor/client'
+import {
+  checked,
+  FetchedRecords,
+  fetchRecords,
+  KafkaError,
+  listOffsets,
+  Producer,
+  requireOffsets
+} from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
-import { buildRecordBatch, compressionOf, type KafkaRecord } from '@gregor/protocol'
-import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
@@ -26,18 +32,9 @@ const config = {
 export function appendUndo(node: HttpNode, key: string, value: string): Promise<void> {
   return asBroker(node, async (session) => {
     if (!exists(node)) await create(node, session)
-    const { leader, topicId } = await reach(session)
-    const record = { key: Buffer.from(key), value: Buffer.from(value), timestamp: node.clock.wallMs() }
-    const partitionData = [{ index: place.partition, records: buildRecordBatch({ records: [record] }) }]
-    const topicData = [{ name: place.topic, topicId, partitionData }]
-    const { responses } = await leader.request(ProduceApi, {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 10_000,
-      topicData
-    })
-    for (const { errorCode, errorMessage } of responses.flatMap(({ partitionResponses }) => partitionResponses))
-      checked(errorCode, `topic ${place.topic}`, errorMessage)
+    const record = { ...place, key: Buffer.from(key), value: Buffer.from(value), timestamp: node.clock.wallMs() }
+    const result = (await new Producer(session).send([record]))[0]!
+    if ('error' in result) throw result.error
   })
 }
 
@@ -46,7 +43,7 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
   if (!exists(node)) return
   await asBroker(node, async (session) => {
     const { leader } = await reach(session)
-    const [start] = found([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - KEPT_MS))
+    const [start] = requireOffsets([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - KEPT_MS))
     for (let { offset } = start!; offset >= 0;) {
       const [fetched] = await fetchRecords(leader, [{ ...place, offset }], { waitMs: 0, bytesMax: 256 << 10 })
       if (fetched === undefined) return

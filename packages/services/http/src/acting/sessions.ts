@@ -15,6 +15,8 @@ export interface SessionPorts {
   readonly relay: Relay
 }
 
+/** How long a request waits for a leader or coordinator before it fails with 503. */
+export const RETRY_TIMEOUT_MS = 15_000
 /** Stands for this broker, whether it is registered or not. */
 const here: HostPort = { host: 'this broker', port: 0 }
 /** Longer than the 3 s for which a broker waits for the leaders when it gathers their reports. */
@@ -40,13 +42,14 @@ export class Sessions {
       if (stopping.aborted) throw new KafkaError('the request has ended')
       return this.#dial(address, client, timeoutMs)
     }
-    const cluster = new Cluster({ bootstrap: [here], dial, advice: 'try again, or ask another broker' })
+    const cluster = new Cluster({ bootstrap: [here], dial, advice: () => 'try again, or use another broker' })
     return {
       nodeId,
       http: (server, request) => this.#http(client, server.id, { ...request, signal: stopping }),
       cluster,
       clock,
       stopping,
+      retryTimeoutMs: RETRY_TIMEOUT_MS,
       remark: () => {},
       // Even after the end it takes a turn: a loop that overlooks the end must not stall the broker.
       pause: (delayMs, until = stopping) => (until.aborted ? pause(scheduler, 0) : pause(scheduler, delayMs, until)),

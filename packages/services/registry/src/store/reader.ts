@@ -1,7 +1,7 @@
 import { asError, Semaphore, type Logger, yieldToEventLoop } from '@gregor/base'
 import { pause } from '@gregor/http'
 import { RegistryState } from '../core/state.ts'
-import type { Time } from './patience.ts'
+import type { Time } from './retry-unavailable.ts'
 import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
 
 export interface ReaderPorts extends Time {

@@ -5,7 +5,7 @@ import type { Decision } from '../core/decision.ts'
 import { errors } from '../core/errors.ts'
 import type { RegistryState } from '../core/state.ts'
 import { forward, isInDoubt } from './forwarding.ts'
-import { patiently } from './patience.ts'
+import { retryUnavailable } from './retry-unavailable.ts'
 import { type ReaderPorts, StoreReader } from './reader.ts'
 import { Unavailable } from './schemas-log.ts'
 import { StoreWriter } from './writer.ts'
@@ -31,7 +31,7 @@ export class Store {
   }
 
   async current(): Promise<RegistryState> {
-    await patiently(this.#ports, () => this.reader.catchUp())
+    await retryUnavailable(this.#ports, () => this.reader.catchUp())
     return this.reader.state
   }
 
@@ -66,7 +66,7 @@ export class Store {
   ): Promise<AnswerOf<Name>> {
     const change = { name, input }
     admit(caller, change)
-    return patiently(this.#ports, () =>
+    return retryUnavailable(this.#ports, () =>
       this.#send(caller, change).catch((error: unknown) => {
         throw changes[name].sets && isInDoubt(error) ? new Unavailable(error.message, { cause: error }) : error
       })

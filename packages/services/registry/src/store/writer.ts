@@ -4,7 +4,7 @@ import { idsToKeep } from '../core/deleting.ts'
 import { errors } from '../core/errors.ts'
 import { noopRecord, type StoreRecord } from '../core/records.ts'
 import type { RegistryState } from '../core/state.ts'
-import type { Time } from './patience.ts'
+import type { Time } from './retry-unavailable.ts'
 import type { StoreReader } from './reader.ts'
 import { isSameTerm, type SchemasLog, type Term, Unavailable } from './schemas-log.ts'
 

@@ -1,8 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { KafkaError, type Outcome, type Verdict } from '@gregor/client'
-import { type Answer, errorBody, HttpError, type HttpRequest, json, rights } from '@gregor/http'
+import { type Answer, errorBody, HttpError, type HttpRequest, json, RETRY_TIMEOUT_MS, rights } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
-import { PATIENCE_MS } from '../waiting.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
@@ -78,7 +77,7 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
   const isAlive = [...node.metadata.image.brokers.values()].some(({ id, fenced }) => id === broker && !fenced)
   if (!isAlive) throw lost(`its lock has ended with broker ${broker}`)
   const body = receipts.map(receiptText).join('\n')
-  const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: PATIENCE_MS })
+  const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
   const told = JSON.parse(answer.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
   const error =
     answer.status === 200 ? undefined : new HttpError(answer.status, told.message, { code: told.error_code })

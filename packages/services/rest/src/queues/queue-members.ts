@@ -1,10 +1,9 @@
 import { beginAtEarliest } from '@gregor/admin/queues'
-import { ShareConsumer } from '@gregor/client'
+import { retry, ShareConsumer } from '@gregor/client'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 import { DECOMPRESSED_BYTES_MAX, HEADERS_MAX } from '../reading/cursor.ts'
-import { retrying } from '../waiting.ts'
 import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
@@ -101,7 +100,7 @@ class QueueMembers {
       node,
       topics,
       consumer,
-      prepare: () => retrying(session, () => beginAtEarliest(session, queue)),
+      prepare: () => retry(session, () => beginAtEarliest(session, queue)),
       priority: () => (topics.length === 1 ? [] : shareConfigOf(node, group)['share.topic.priority']),
       onIdle: () => void close()
     })

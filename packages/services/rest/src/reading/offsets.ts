@@ -1,10 +1,18 @@
 import type { Session } from '@gregor/admin'
-import { offsetsAt } from '@gregor/admin/consume'
-import { type CommittedOffset, fetchCommitted, noMember, sendCommit } from '@gregor/admin/groups'
-import { checked, type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  checked,
+  type CommittedOffset,
+  fetchCommitted,
+  type FetchPosition,
+  noMember,
+  offsetsAt,
+  partitionText,
+  retry,
+  sendCommit,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
-import { retrying } from '../waiting.ts'
 
 /** Finds where to begin in partitions. */
 export type Begin = (places: readonly TopicPartition[]) => Promise<FetchPosition[]>
@@ -16,7 +24,7 @@ export function positionsAt(
   timestamp: number,
   isolation: { readonly readCommitted?: boolean } = {}
 ): Promise<FetchPosition[]> {
-  return retrying(session, () => offsetsAt(session.cluster, places, timestamp, isolation))
+  return retry(session, () => offsetsAt(session.cluster, places, timestamp, isolation))
 }
 
 /** The places that are not among the others. */
@@ -42,7 +50,7 @@ export class GroupOffsets {
   async of(partitions: readonly TopicPartition[]): Promise<readonly CommittedOffset[]> {
     if (partitions.length === 0) return []
     const { cluster, pause } = this.#session
-    return retrying(this.#session, async () => {
+    return retry(this.#session, async () => {
       const coordinator = await cluster.coordinator(this.#group, pause)
       const { errorCode, offsets } = await fetchCommitted(coordinator, this.#group, { partitions })
       checked(errorCode, `The offsets of group ${this.#group}`)

@@ -1,5 +1,4 @@
 import { yieldToEventLoop } from '@gregor/base'
-import { offsetsAt } from '@gregor/admin/consume'
 import {
   byLeader,
   checked,
@@ -10,13 +9,13 @@ import {
   KafkaError,
   leadersOf,
   logPlace,
+  offsetsAt,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
-import { type HttpRequest, onAbort, type OpenSession } from '@gregor/http'
+import { type HttpRequest, onAbort, type OpenSession, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
-import { PATIENCE_MS, RETRY_PAUSE_MS } from '../waiting.ts'
 import { Cursor } from './cursor.ts'
 import { readAhead } from './read-ahead.ts'
 
@@ -221,7 +220,7 @@ export class RecordReader {
   async #recover(session: OpenSession, error: unknown): Promise<void> {
     if (session.stopping.aborted) return
     if (error instanceof KafkaError && error.retriable) {
-      await session.pause(RETRY_PAUSE_MS)
+      await session.pause(100)
       this.#leadersAtMs = -Infinity
     } else this.#failure = error
   }
@@ -250,7 +249,7 @@ export class RecordReader {
       const isEmpty = answer.errorCode === ErrorCode.NONE && answer.nextOffset === cursor.offset
       if (isEmpty && cursor.offset < answer.highWatermark) continue
       if (answer.errorCode !== ErrorCode.KAFKA_STORAGE_ERROR) cursor.unreadableSinceMs = undefined
-      else if (nowMs - (cursor.unreadableSinceMs ??= nowMs) >= PATIENCE_MS) lasting ??= answer
+      else if (nowMs - (cursor.unreadableSinceMs ??= nowMs) >= RETRY_TIMEOUT_MS) lasting ??= answer
     }
     if (lasting !== undefined) throw refusal(RestCode.kafkaFailed, `${failureText(lasting)}.`)
   }

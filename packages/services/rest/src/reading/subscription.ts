@@ -1,10 +1,11 @@
 import type { Session } from '@gregor/admin'
-import { type CommittedOffset, sendCommit } from '@gregor/admin/groups'
 import {
   type Assignment,
+  type CommittedOffset,
   type FetchPosition,
   GroupMember,
   type MemberOptions,
+  sendCommit,
   type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'

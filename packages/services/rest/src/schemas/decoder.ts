@@ -1,4 +1,4 @@
-import { err, groupBy, ok, type Result } from '@gregor/base'
+import { err, groupBy, LruMap, ok, type Result } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { type ReadRules, readRulesOf, registryOf } from '@gregor/registry'
 import {
@@ -14,7 +14,6 @@ import {
 import { refusal, RestCode } from '../errors.ts'
 import { oneLine } from '../reading/json-text.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
-import { Recent } from '../recent.ts'
 import { schemaHeaderOf } from './schema-header.ts'
 
 const SCHEMAS_MAX = 100
@@ -56,7 +55,7 @@ interface Framed {
 /** Turns keys and values that name a schema into JSON. It throws while the registry is away: data must not change its form. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
-  readonly #schemas = new Recent<Result<KnownSchema, string>>(SCHEMAS_MAX)
+  readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
 
   constructor(context: Pick<HttpRequest, 'caller' | 'node'>) {
     this.#context = context

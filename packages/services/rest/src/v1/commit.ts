@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import { checked, type FetchPosition } from '@gregor/client'
+import { checked, type FetchPosition, isTransient, KafkaError, retry } from '@gregor/client'
 import { type Answer, type HttpRequest, json, rights } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -10,7 +10,6 @@ import { refusal, RestCode } from '../errors.ts'
 import { bodyOf, queryOf } from '../input/fields.ts'
 import { GroupOffsets } from '../reading/offsets.ts'
 import { partitionOf, topicInPath } from '../topics.ts'
-import { retrying } from '../waiting.ts'
 import { type EventId, parseEventId } from './event-id.ts'
 
 type Member = ConsumerGroupDescribeResponse['groups'][number]['members'][number]
@@ -28,12 +27,22 @@ export async function commitEvent(request: HttpRequest): Promise<Answer> {
   const offsets = new GroupOffsets(session, group)
   const before = new Map((await offsets.of(wanted)).map(({ partition, offset }) => [partition, offset]))
   const ahead = wanted.filter(({ partition, offset }) => offset > (before.get(partition) ?? -1))
-  const committed = await retrying(session, async () => {
-    const member = id.member && (await findMember(session, id.member))
-    const own = member === undefined ? ahead : ahead.filter((position) => owns(member, position))
-    await offsets.tryCommit(own, member && { memberId: member.memberId, generationIdOrMemberEpoch: member.memberEpoch })
-    return own
-  })
+  const committed = await retry(
+    session,
+    async () => {
+      const member = id.member && (await findMember(session, id.member))
+      const own = member === undefined ? ahead : ahead.filter((position) => owns(member, position))
+      await offsets.tryCommit(
+        own,
+        member && { memberId: member.memberId, generationIdOrMemberEpoch: member.memberEpoch }
+      )
+      return own
+    },
+    {
+      retryIf: (error) =>
+        isTransient(error) || (error instanceof KafkaError && error.code === ErrorCode.STALE_MEMBER_EPOCH)
+    }
+  )
   return json({ group, committed: committed.map(({ partition, offset }) => ({ partition, offset })) })
 }
 

@@ -1,8 +1,7 @@
-import { groupBy } from '@gregor/base'
+import { groupBy, LruMap } from '@gregor/base'
 import type { HttpRequest } from '@gregor/http'
 import { isSameJson, type Json, parseJson, printJson } from '@gregor/schemas'
 import type { Fields } from '../input/fields.ts'
-import { Recent } from '../recent.ts'
 import { Decoder } from '../schemas/decoder.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { schemaHeaderOf } from '../schemas/schema-header.ts'
@@ -32,7 +31,7 @@ export interface LineRecord extends OutgoingRecord {
 export class LineEncoder {
   readonly #request: HttpRequest
   readonly #ofQuery: Encoder | undefined
-  readonly #encoders = new Recent<Encoder>(ENCODERS_MAX)
+  readonly #encoders = new LruMap<Encoder>(ENCODERS_MAX)
   readonly #decoder: Decoder
 
   constructor(request: HttpRequest, ofQuery: Encoder | undefined) {

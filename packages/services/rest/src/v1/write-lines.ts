@@ -1,13 +1,13 @@
 import { yieldToEventLoop } from '@gregor/base'
 import { linesOf, LongLineError } from '@gregor/admin'
 import { count } from '@gregor/base/format'
-import { holdBack } from '@gregor/client'
+import { holdBack, type RecordMetadata } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
 import { atOnce } from '../at-once.ts'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
-import type { OutgoingRecord, TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
+import type { OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
 /** A small file is checked completely before its first record is written. */
@@ -139,7 +139,7 @@ class Tally {
     { partition: number; records: number; firstOffset: number; lastOffset: number }
   >()
 
-  add({ partition, offset }: WrittenRecord): void {
+  add({ partition, offset }: RecordMetadata): void {
     const { records = 0, firstOffset = offset } = this.#partitions.get(partition) ?? {}
     this.#partitions.set(partition, { partition, records: records + 1, firstOffset, lastOffset: offset })
   }

@@ -1,13 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Semaphore } from '@gregor/base'
-import type { CommittedOffset } from '@gregor/admin/groups'
-import { type FetchPosition, logPlace, type MemberOptions, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  type CommittedOffset,
+  type FetchPosition,
+  logPlace,
+  type MemberOptions,
+  partitionText,
+  retry,
+  type TopicPartition
+} from '@gregor/client'
 import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt, without } from '../reading/offsets.ts'
 import { RecordReader } from '../reading/record-reader.ts'
 import { Subscription } from '../reading/subscription.ts'
-import { retrying } from '../waiting.ts'
 import type { Format } from './media-types.ts'
 import { poll } from './poll.ts'
 
@@ -167,7 +173,7 @@ export class ConsumerInstance {
 
   async #commit(offsets: readonly CommittedOffset[]): Promise<void> {
     if (offsets.length === 0) return
-    if (this.#subscription === undefined) await retrying(this.#session, () => this.offsets.tryCommit(offsets))
+    if (this.#subscription === undefined) await retry(this.#session, () => this.offsets.tryCommit(offsets))
     else if (!(await this.#subscription.commit(offsets))) throw notMember(this.settings.group)
     for (const at of offsets) if (this.#reader.has(at)) this.#committed.set(partitionText(at), at.offset)
   }

@@ -1,7 +1,15 @@
-import { type Answer, type HttpRequest, json, noContent, type Part, rights, type Route } from '@gregor/http'
+import {
+  type Answer,
+  type HttpRequest,
+  json,
+  noContent,
+  type Part,
+  RETRY_TIMEOUT_MS,
+  rights,
+  type Route
+} from '@gregor/http'
+import { LruMap } from '@gregor/base'
 import { refusal, RestCode } from '../errors.ts'
-import { Recent } from '../recent.ts'
-import { PATIENCE_MS } from '../waiting.ts'
 import { ConsumerInstance, type ConsumerSettings } from './consumer-instance.ts'
 import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
@@ -18,7 +26,7 @@ const instances: Part<Instances<ConsumerInstance>> = {
   open: ({ scheduler }) => new Instances(scheduler),
   close: (all) => all.close()
 }
-const knownHomes: Part<Recent<number>> = { open: () => new Recent(2000) }
+const knownHomes: Part<LruMap<number>> = { open: () => new LruMap(2000) }
 
 export const instancePath = '/consumers/{group}/instances/{instance}'
 
@@ -86,7 +94,7 @@ async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
   const name = request.param('instance')
   const homes = request.node.part(knownHomes)
   const forward = (broker: number): Promise<Answer> =>
-    request.forward(broker, { timeoutMs: TIMEOUT_MS_MAX + PATIENCE_MS })
+    request.forward(broker, { timeoutMs: TIMEOUT_MS_MAX + RETRY_TIMEOUT_MS })
   const likely = homes.get(keyOf(request)) ?? Number(madeUpId.exec(name)?.[1])
   const answer = (await otherBrokers(request)).includes(likely) ? await forward(likely) : undefined
   if (answer !== undefined && answer.status !== 404) return answer

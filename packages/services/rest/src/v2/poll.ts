@@ -1,9 +1,8 @@
 import { partitionText } from '@gregor/client'
-import type { HttpRequest } from '@gregor/http'
+import { type HttpRequest, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import type { RecordReader } from '../reading/record-reader.ts'
-import { PATIENCE_MS } from '../waiting.ts'
 import type { Format } from './media-types.ts'
 import { Page } from './page.ts'
 
@@ -57,7 +56,7 @@ export async function pollPartition(
 ): Promise<string> {
   const { clock } = request.node
   // Longer than the reader retries storage errors, whose message says more.
-  const deadline = clock.monotonicMs() + 2 * PATIENCE_MS
+  const deadline = clock.monotonicMs() + 2 * RETRY_TIMEOUT_MS
   let end: number | undefined
   for (;;) {
     const text = await poll(request, reader, options)

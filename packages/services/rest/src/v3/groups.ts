@@ -1,8 +1,8 @@
 import type { Session } from '@gregor/admin'
 import { allGroups, findGroup, type GroupMember, type GroupState } from '@gregor/admin/groups'
 import type { HttpRequest, Route } from '@gregor/http'
+import { retry } from '@gregor/client'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
-import { retrying } from '../waiting.ts'
 import { collectionRoutes, constantCase, getRoute, listOf, type Place } from './resources.ts'
 
 export const groupPath = '/consumer-groups/{group}'
@@ -52,7 +52,7 @@ export const assignedTo = ({ assignment }: GroupMember) =>
   assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
 
 function describe(session: Session, id: string): Promise<Group | undefined> {
-  return retrying(session, async () => {
+  return retry(session, async () => {
     const coordinator = await session.cluster.coordinatorOf(id, session.pause)
     const group = await findGroup(await session.cluster.at(coordinator), id)
     return group && { ...group, coordinator: coordinator.id }

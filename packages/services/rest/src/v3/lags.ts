@@ -1,8 +1,7 @@
 import { committedOffsets, partitionLags, totalLag } from '@gregor/admin/groups'
-import { partitionText } from '@gregor/client'
+import { partitionText, retry } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { retrying } from '../waiting.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
 import { collectionRoutes, getRoute, type Place } from './resources.ts'
 
@@ -24,10 +23,10 @@ export const v3LagRoutes: readonly Route[] = [
 async function lags(request: HttpRequest, cluster: Place) {
   const { session } = request
   const { id, members } = await groupInPath(request)
-  const committed = await retrying(session, async () =>
+  const committed = await retry(session, async () =>
     committedOffsets(await session.cluster.coordinator(id, session.pause), id)
   )
-  const partitions = await retrying(session, () => partitionLags(session.cluster, committed, { requireAll: true }))
+  const partitions = await retry(session, () => partitionLags(session.cluster, committed, { requireAll: true }))
   const owners = new Map(
     members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
   )

@@ -1,9 +1,10 @@
 import { groupBy } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
+import type { RecordMetadata } from '@gregor/client'
 import { restErrorOf } from '../errors.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { schemaHeaderOf } from '../schemas/schema-header.ts'
-import type { TopicWriter, WrittenRecord } from '../writing/topic-writer.ts'
+import type { TopicWriter } from '../writing/topic-writer.ts'
 import type { RecordRequest } from './record-request.ts'
 
 interface Encoded {
@@ -80,7 +81,7 @@ function factsOf({ schema: { source, subject, id, version } }: Encoder): object 
   return { type: source.type === 'JSON' ? 'JSONSCHEMA' : source.type, subject, schema_id: id, schema_version: version }
 }
 
-function receiptOf({ param }: HttpRequest, { key, value }: Job, written: WrittenRecord): object {
+function receiptOf({ param }: HttpRequest, { key, value }: Job, written: RecordMetadata): object {
   const described = (data?: Encoded) => data && { ...data.facts, size: data.bytes?.length ?? 0 }
   return {
     cluster_id: param('cluster'),

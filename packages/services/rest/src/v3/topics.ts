@@ -1,12 +1,11 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { alterTopic } from '@gregor/admin/topics'
 import { checked } from '@gregor/client'
-import { type Answer, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { type Answer, type HttpRequest, json, RETRY_TIMEOUT_MS, rights, type Route } from '@gregor/http'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
-import { PATIENCE_MS } from '../waiting.ts'
 import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
 
 const path = '/topics/{topic}'
@@ -85,9 +84,9 @@ async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
     'validate_only'
   ])
   const validateOnly = body.flag('validate_only') ?? false
-  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: PATIENCE_MS }
+  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: RETRY_TIMEOUT_MS }
   const connection = await request.session.cluster.any()
-  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: PATIENCE_MS })).topics[0]!
+  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: RETRY_TIMEOUT_MS })).topics[0]!
   checked(created.errorCode, `Topic ${created.name} was not created`, created.errorMessage)
   const headers = { location: cluster.at('topic', created.name).url }
   return json(topicJson(request, cluster, created), validateOnly ? {} : { status: 201, headers })
@@ -117,8 +116,8 @@ async function grow(request: HttpRequest, cluster: Place): Promise<Answer> {
 
 async function remove(request: HttpRequest): Promise<void> {
   const { name } = await topicInPath(request)
-  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: PATIENCE_MS }
+  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: RETRY_TIMEOUT_MS }
   const connection = await request.session.cluster.any()
-  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: PATIENCE_MS })
+  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: RETRY_TIMEOUT_MS })
   for (const { errorCode, errorMessage } of responses) checked(errorCode, `Topic ${name} was not deleted`, errorMessage)
 }

@@ -1,5 +1,5 @@
 import { Cluster, type Connection } from '@gregor/client'
-import type { HttpNode, HttpRequest, Part } from '@gregor/http'
+import { type HttpNode, type HttpRequest, type Part, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
@@ -26,6 +26,7 @@ export function fakeRequest(leaders: readonly number[], serve: Serve) {
       clock: time,
       pause: async (delayMs: number) => time.advance(delayMs),
       stopping: stop.signal,
+      retryTimeoutMs: RETRY_TIMEOUT_MS,
       close: () => stop.abort()
     }
   }

@@ -1,5 +1,6 @@
-import { endOffsets, startOffsets } from '@gregor/admin/consume'
+import { startOffsets } from '@gregor/admin/consume'
 import {
+  endOffsets,
   type FetchPosition,
   InvalidInputError,
   KafkaError,

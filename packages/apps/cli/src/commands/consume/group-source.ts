@@ -1,14 +1,15 @@
 import type { Session } from '@gregor/admin'
 import { startOffsets } from '@gregor/admin/consume'
-import { fetchCommitted, sendCommit } from '@gregor/admin/groups'
 import {
   type Assignment,
+  fetchCommitted,
   type Fetched,
   type FetchPosition,
   GroupMember,
   KafkaError,
   PartitionReader,
-  partitionText
+  partitionText,
+  sendCommit
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { RecordSource } from './source.ts'

@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
-import { type CommittedOffset, committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/admin/groups'
-import { type Cluster, partitionText, type TopicPartition } from '@gregor/client'
+import { committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/admin/groups'
+import { type Cluster, type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaTopic } from './left-behind.ts'
 import { copyName, positionsTopic } from './mirror-file.ts'
 import { isNothingLeft, mirrorPositions, offsetsAt } from './positions.ts'

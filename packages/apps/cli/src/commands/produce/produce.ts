@@ -1,7 +1,7 @@
 import { LongLineError, type Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { count } from '@gregor/base/format'
-import { holdBack, ifAllowed, partitionOfKey, PartitionQueues, PartitionWriter } from '@gregor/client'
+import { DEFAULT_BATCH_BYTES_MAX, holdBack, ifAllowed, partitionOfKey, Producer } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
 import { type LineForm, LineParser } from './record-lines.ts'
@@ -26,10 +26,6 @@ const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
 const holdLimits = { bytesMax: 32 << 20, quietMs: 100 }
 /** The absolute limit for a line. */
 const READ_BYTES_MAX = 512 << 20
-/** Below the default of max.message.bytes. */
-const BATCH_BYTES_MAX = 1_000_000
-/** A log recognises so many of a producer's last batches when they are sent again. */
-const IN_FLIGHT_MAX = 5
 
 interface Written {
   readonly partition: number
@@ -43,21 +39,21 @@ interface Written {
 export async function produce(session: TerminalSession, topic: string, options: ProduceOptions): Promise<Report> {
   const partitions = (await session.cluster.topic(topic)).partitions.length
   checkPartition(topic, options.partition, partitions)
-  const writer = new PartitionWriter(session, topic, {
-    acks: acksNumbers[options.acks],
-    compression: codecs[options.compression]
-  })
   /** Filled as batches are acknowledged. */
   const written = new Map<number, Written>()
   const messageBytesMax = await messageBytesMaxOf(session, topic)
-  const queues = new PartitionQueues({
-    write: async (partition, batch) => note(written, partition, batch.count, await writer.write(partition, batch)),
-    batchBytesMax: Math.min(BATCH_BYTES_MAX, messageBytesMax),
-    inFlightMax: options.acks === 'all' ? IN_FLIGHT_MAX : 1
+  const producer = new Producer(session, {
+    acks: acksNumbers[options.acks],
+    compression: codecs[options.compression],
+    batchBytesMax: Math.min(DEFAULT_BATCH_BYTES_MAX, messageBytesMax),
+    onWritten: ({ partition }, records, baseOffset) => note(written, partition, records, baseOffset)
   })
   try {
     // Reports a failure at once, not at the next line.
-    await Promise.race([writeLines(session, { topic, partitions, messageBytesMax, queues, options }), queues.failed])
+    await Promise.race([
+      writeLines(session, { topic, partitions, messageBytesMax, producer, options }),
+      producer.failed
+    ])
     return report(
       topic,
       recordsIn(written),
@@ -76,7 +72,7 @@ interface Writing {
   readonly partitions: number
   /** max.message.bytes */
   readonly messageBytesMax: number
-  readonly queues: PartitionQueues
+  readonly producer: Producer
   readonly options: ProduceOptions
 }
 
@@ -87,18 +83,18 @@ interface Block {
 }
 
 async function writeLines(session: TerminalSession, writing: Writing): Promise<void> {
-  const { queues } = writing
+  const { producer } = writing
   const checked = holdBack(queued(session, writing), ({ bytes }) => bytes, { ...holdLimits, pause: session.pause })
   let records = 0
   for await (const block of checked) {
     // Nothing has been written yet.
     if (session.stopping.aborted && records === 0) return
     records += block.records
-    await queues.room()
+    await producer.ready()
     session.progress(records)
     if (session.stopping.aborted) break
   }
-  await queues.end()
+  await producer.flush()
 }
 
 function explained(error: LongLineError, topic: string, { lines, compression }: ProduceOptions): CommandError {
@@ -111,7 +107,7 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
 
 /** Queues the records of the input; the queues write them later. */
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
-  const { topic, partitions, queues, options } = writing
+  const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)
   // Records without a key go to one partition for a while, and then to the next.
   let turn = session.clock.wallMs() % partitions
@@ -121,7 +117,7 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
     let bytes = 0
     for (const record of records) {
       const byKey = record.key === null ? turn : partitionOfKey(record.key, partitions)
-      bytes += queues.add(record.partition ?? options.partition ?? byKey, record)
+      bytes += producer.append(topic, record.partition ?? options.partition ?? byKey, record)
     }
     if (records.length > 0) yield { records: records.length, bytes }
     turn = (turn + 1) % partitions
@@ -150,11 +146,11 @@ function checkPartition(topic: string, partition: number | undefined, partitions
 const recordsIn = (written: ReadonlyMap<number, Written>): number =>
   [...written.values()].reduce((sum, { records }) => sum + records, 0)
 
-function note(written: Map<number, Written>, partition: number, records: number, baseOffset: number | undefined): void {
-  const last = baseOffset === undefined ? null : baseOffset + records - 1
+function note(written: Map<number, Written>, partition: number, records: number, baseOffset: number): void {
+  const last = baseOffset < 0 ? null : baseOffset + records - 1
   const known = written.get(partition)
   if (known === undefined) {
-    written.set(partition, { partition, records, firstOffset: baseOffset ?? null, lastOffset: last })
+    written.set(partition, { partition, records, firstOffset: baseOffset < 0 ? null : baseOffset, lastOffset: last })
     return
   }
   known.records += records

@@ -1,15 +1,16 @@
 import type { Session } from '@gregor/admin'
-import { endOffsets, offsetsAt } from '@gregor/admin/consume'
 import { offsetsByPartition } from '@gregor/admin/groups'
 import { headerText, jobName, type DeadLetterReader, originHeader } from '@gregor/admin/queues'
 import {
   checked,
+  endOffsets,
   type FetchPosition,
   KafkaError,
   logPlace,
+  offsetsAt,
   PartitionReader,
   partitionText,
-  patiently,
+  retry,
   type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
@@ -81,7 +82,7 @@ export class RedriveProgress {
 /** The end of a partition, once all that its leader has now is readable. The last write of a killed run may still be replicating. */
 function settledEnd(session: Session, place: TopicPartition): Promise<number> {
   let awaited = Infinity
-  return patiently(session, async () => {
+  return retry(session, async () => {
     awaited = Math.min(awaited, await logEndOf(session, place))
     const { offset } = (await endOffsets(session.cluster, [place]))[0]!
     if (offset >= awaited) return offset

@@ -12,10 +12,17 @@ import {
   timeNotes
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
-import { ifAllowed, KafkaError, partitionOfKey } from '@gregor/client'
+import {
+  ifAllowed,
+  KafkaError,
+  partitionOfKey,
+  Producer,
+  type ProducerRecord,
+  RecordRejectedError
+} from '@gregor/client'
+import { CompressionCodec } from '@gregor/protocol'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { RedriveProgress } from './redrive-progress.ts'
-import { Resender } from './resender.ts'
 import { SourceRecords } from './source-records.ts'
 
 export interface RedriveOptions {
@@ -84,7 +91,7 @@ class Redrive {
   readonly #mailbox: DeadLetterReader
   readonly #progress: RedriveProgress
   readonly #sources: SourceRecords
-  readonly #sender: Resender
+  readonly #producer: Producer
   readonly #retentions = new Map<string, number>()
   #hasSeenAll = false
 
@@ -93,7 +100,8 @@ class Redrive {
     this.#mailbox = mailbox
     this.#progress = progress
     this.#sources = new SourceRecords(session)
-    this.#sender = new Resender(session)
+    // A job that is too large uncompressed must have been compressed by its original producer.
+    this.#producer = new Producer(session, { fallbackCompression: [CompressionCodec.ZSTD, CompressionCodec.GZIP] })
   }
 
   async preview(jobsMax: number): Promise<void> {
@@ -148,14 +156,14 @@ class Redrive {
       if (job === undefined || skipped !== undefined) continue
       const record = { ...redriven(job, letter.source, timestamp, retentionMs), timestamp }
       outgoing.push({
-        planned,
-        record,
+        ...record,
         topic: letter.source.topic,
-        partition: await this.#partitionFor(letter, job.key)
+        partition: await this.#partitionFor(letter, job.key),
+        planned
       })
     }
     await this.#progress.begin(outgoing)
-    for (const [{ planned }, why] of await this.#sender.send(outgoing)) {
+    for (const [{ planned }, why] of await this.#write(outgoing)) {
       planned.skipped = 'refused'
       this.sums.refusal ??= why
     }
@@ -165,8 +173,19 @@ class Redrive {
   async #keepRefused(lot: readonly Planned[]): Promise<boolean> {
     const letters = lot
       .filter(({ skipped }) => skipped === 'refused')
-      .map(({ letter: { place, record, diedMs } }) => ({ ...place, record: { ...record, timestamp: diedMs } }))
-    return (await ifAllowed(this.#sender.send(letters)))?.size === 0
+      .map(({ letter: { place, record, diedMs } }) => ({ ...record, ...place, timestamp: diedMs }))
+    return (await ifAllowed(this.#write(letters)))?.size === 0
+  }
+
+  /** Returns the reason for each record that its topic rejected. Throws any other error. */
+  async #write<Item extends ProducerRecord>(records: readonly Item[]): Promise<Map<Item, string>> {
+    const rejected = new Map<Item, string>()
+    for (const [index, result] of (await this.#producer.send(records)).entries()) {
+      if (!('error' in result)) continue
+      if (!(result.error instanceof RecordRejectedError)) throw result.error
+      rejected.set(records[index]!, result.error.message)
+    }
+    return rejected
   }
 
   /** A topic that was made again may have fewer partitions. */

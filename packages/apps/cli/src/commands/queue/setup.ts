@@ -20,7 +20,7 @@ import {
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import { create as createTopic } from '../topics/create.ts'
-import { InvalidInputError, KafkaError, patiently } from '@gregor/client'
+import { InvalidInputError, KafkaError, retry } from '@gregor/client'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'
 
 export interface SetupOptions extends QueueChoices {
@@ -42,7 +42,7 @@ export async function setUpQueue(session: Session, topics: readonly string[], op
   const queue = queueOf(topics, options.group)
   const { group } = queue
   await requireShareGroups(cluster)
-  await patiently(session, () => checkNames(session, queue, options))
+  await retry(session, () => checkNames(session, queue, options))
   const before = await settingsOf(cluster, { kind: 'group', name: group })
   const { prefix } = await deadLetterRules(cluster)
   const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
@@ -165,7 +165,7 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
 
 /** So the group has a lag that others can see before its first worker comes. */
 async function createGroup(session: Session, queue: Queue): Promise<void> {
-  await patiently(session, async () => {
+  await retry(session, async () => {
     const coordinator = await session.cluster.coordinator(queue.group, session.pause)
     const fresh = await partitionsWithoutStart(session, coordinator, queue)
     if (fresh.length > 0) await startAtOldest(session, queue.group, fresh)

@@ -1,14 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { findPartitions } from '@gregor/admin/queues'
-import {
-  checked,
-  type FetchPosition,
-  fetchRecords,
-  KafkaError,
-  leadersOf,
-  partitionText,
-  patiently
-} from '@gregor/client'
+import { checked, type FetchPosition, fetchRecords, KafkaError, leadersOf, partitionText, retry } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 
 /** Records that died together are often neighbours. */
@@ -46,7 +38,7 @@ export class SourceRecords {
     const name = partitionText(position)
     let stretch = this.#stretches.get(name)
     if (stretch === undefined || offset < stretch.fromOffset || offset >= stretch.nextOffset) {
-      stretch = await patiently(this.#session, () => this.#read(position))
+      stretch = await retry(this.#session, () => this.#read(position))
       if (this.#stretches.size >= KEPT_MAX) this.#stretches.clear()
       this.#stretches.set(name, stretch)
     }

@@ -14,7 +14,7 @@ import {
   settingsOf
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
-import { ifAllowed, KafkaError, patiently, ShareConsumer } from '@gregor/client'
+import { ifAllowed, KafkaError, retry, ShareConsumer } from '@gregor/client'
 import type { Program } from './program.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
 
@@ -31,7 +31,7 @@ export async function work(
 ): Promise<Report | void> {
   const queue = queueOf(topics, options.group)
   for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
-  await patiently(session, () => beginAtEarliest(session, queue))
+  await retry(session, () => beginAtEarliest(session, queue))
   const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
   if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []

@@ -1,10 +1,17 @@
 import type { Report, Session } from '@gregor/admin'
-import { endOffsets, offsetsAt } from '@gregor/admin/consume'
 import { printable } from '@gregor/admin/format/table'
 import { type DeadLetter, DeadLetterReader, recordText } from '@gregor/admin/queues'
 import { queueFacts, type QueueFacts, queueFindings, type RecordSentences, recordSentences } from '@gregor/admin/why'
 import { count, time } from '@gregor/base/format'
-import { type Address, type FetchPosition, ifAllowed, logPlace, partitionText } from '@gregor/client'
+import {
+  type Address,
+  endOffsets,
+  type FetchPosition,
+  ifAllowed,
+  logPlace,
+  offsetsAt,
+  partitionText
+} from '@gregor/client'
 import { adviceLines } from './why-queue.ts'
 
 type RecordQuestion = FetchPosition & { readonly group: string }

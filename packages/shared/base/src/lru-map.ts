@@ -1,5 +1,5 @@
-/** A map that forgets the entry that was set longest ago when it is full. */
-export class Recent<Value> {
+/** A bounded map. When it is full, it evicts the least recently set entry. */
+export class LruMap<Value> {
   readonly #sizeMax: number
   readonly #entries = new Map<string, Value>()
 

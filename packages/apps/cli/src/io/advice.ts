@@ -1,0 +1,14 @@
+import type { KafkaError } from '@gregor/client'
+
+/** The client knows no flags, so the command line passes in the advice for connection errors. */
+export const dialAdvice = {
+  timeout: 'use --timeout to wait longer',
+  tls: 'use --command-config to set up TLS'
+}
+
+export function bootstrapAdvice(failures: readonly KafkaError[]): string {
+  const other = 'use --bootstrap or GREGOR_BOOTSTRAP to connect to other brokers'
+  // A server that closes the connection or responds in another protocol is running.
+  if (failures.some(({ message }) => message.includes('a port for Kafka clients'))) return other
+  return `is the cluster running? Start one on this machine with \`npm start\`, or ${other}`
+}

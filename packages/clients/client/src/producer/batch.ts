@@ -1,0 +1,63 @@
+import { BatchBuilder, type CompressionCodec, ErrorCode, type NewRecord, recordsOf } from '@gregor/protocol'
+import type { KafkaError } from '../errors.ts'
+import { type Acknowledgement, RecordRejectedError } from './produce-request.ts'
+
+export interface RecordMetadata {
+  readonly partition: number
+  /** -1 with acks=0. */
+  readonly offset: number
+  readonly timestamp: number
+}
+
+export type SendResult = RecordMetadata | { readonly error: KafkaError }
+
+/** A record whose sender waits for its individual result. */
+export interface TrackedRecord {
+  readonly record: NewRecord
+  result: SendResult | undefined
+}
+
+/** A batch in a partition's queue. */
+export interface Batch {
+  readonly builder: BatchBuilder
+  /** Set for batches from `Producer.send`. Batches from `Producer.append` keep only the encoded records. */
+  readonly tracked?: readonly TrackedRecord[]
+  /** The first codec is used. The others are fallbacks for a single record that is too large. */
+  readonly codecs: readonly CompressionCodec[]
+  /** False once the batch has been sent, after which it must not change. */
+  isOpen: boolean
+  /** The pipelined attempt. Resolves with undefined if it failed. */
+  pipelined?: Promise<Acknowledgement | undefined> | undefined
+}
+
+export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['codecs']): Batch {
+  const builder = new BatchBuilder()
+  for (const { record } of tracked) builder.add(record)
+  return { builder, tracked, codecs, isOpen: false }
+}
+
+/**
+ * Returns the batches to send instead of a rejected one, and stores the error in the tracked records that caused it. A leader
+ * rejects whole batches, so the remaining records are resent in two halves. Throws the error if an appended record caused it.
+ */
+export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
+  const { builder, tracked, codecs } = batch
+  const isTooLarge = error.code === ErrorCode.MESSAGE_TOO_LARGE || error.code === ErrorCode.RECORD_LIST_TOO_LARGE
+  if (isTooLarge && builder.count === 1 && codecs.length > 1) return [{ ...batch, codecs: codecs.slice(1) }]
+  if (tracked === undefined) {
+    if (!isTooLarge || builder.count === 1) throw error
+    const halves = [new BatchBuilder(), new BatchBuilder()] as const
+    for (const record of recordsOf(builder.build(), { decompressedBytesMax: builder.bytes }))
+      halves[record.offset < builder.count >>> 1 ? 0 : 1].add(record)
+    return halves.map((half) => ({ builder: half, codecs, isOpen: false }))
+  }
+  for (const { batchIndex, batchIndexErrorMessage: message } of error.recordErrors) {
+    const invalid = tracked[batchIndex]
+    if (invalid !== undefined)
+      invalid.result = { error: new RecordRejectedError(message ?? error.message, ErrorCode.INVALID_RECORD) }
+  }
+  if (tracked.length === 1) tracked[0]!.result ??= { error }
+  const rest = tracked.filter(({ result }) => result === undefined)
+  const half = Math.ceil(rest.length / 2)
+  return [rest.slice(0, half), rest.slice(half)].flatMap((part) => (part.length > 0 ? trackedBatch(part, codecs) : []))
+}

@@ -1,0 +1,88 @@
+import { LruMap } from '@gregor/base'
+import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
+import { checked } from '../checked.ts'
+import type { Cluster } from '../cluster.ts'
+
+const PARTITIONS_MAX = 10_000
+const IDLE_PER_PARTITION_MAX = 256
+const EPOCH_MAX = 2 ** 15 - 1
+
+export interface ProducerId {
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
+/** The fields by which a leader recognizes a resent batch (KIP-98). */
+export interface BatchIdentity extends ProducerId {
+  readonly baseSequence: number
+}
+
+/** Lends a partition's writer the identity of its next batch. Partitions are keyed by `partitionText`. */
+export interface IdentitySource {
+  acquire(partition: string): Promise<BatchIdentity>
+  /** `next` is the identity for the batch after the last acknowledged one. */
+  release(partition: string, next: BatchIdentity): void
+  /** The batch with this identity failed, but may have been written. */
+  discard(partition: string, failed: BatchIdentity): void
+}
+
+/** Sequence numbers wrap to 0 after 2^31 - 1. */
+export const advance = (identity: BatchIdentity, records: number): BatchIdentity => ({
+  ...identity,
+  baseSequence: (identity.baseSequence + records) % 2 ** 31
+})
+
+/**
+ * Idle producer ids, shared by short-lived producers. A log remembers each id for a day, so a new id for every HTTP request would
+ * exhaust its memory. With a pool, a partition sees only as many ids as it had concurrent writers.
+ */
+export class ProducerIdPool extends LruMap<BatchIdentity[]> {
+  constructor() {
+    super(PARTITIONS_MAX)
+  }
+}
+
+/** The identities of an idempotent producer without transactions. */
+export class IdempotentIds implements IdentitySource {
+  readonly #cluster: Cluster
+  readonly #pool: ProducerIdPool
+  /** One new id serves all partitions, but can start at sequence 0 only once in each. */
+  #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
+
+  constructor(cluster: Cluster, pool = new ProducerIdPool()) {
+    this.#cluster = cluster
+    this.#pool = pool
+  }
+
+  async acquire(partition: string): Promise<BatchIdentity> {
+    const idle = this.#pool.get(partition)?.pop()
+    if (idle !== undefined) return idle
+    if (this.#fresh?.usedIn.has(partition) !== false) this.#fresh = { id: this.#allocate(), usedIn: new Set() }
+    this.#fresh.usedIn.add(partition)
+    return { ...(await this.#fresh.id), baseSequence: 0 }
+  }
+
+  release(partition: string, next: BatchIdentity): void {
+    const idle = this.#pool.get(partition) ?? []
+    if (idle.length < IDLE_PER_PARTITION_MAX) idle.push(next)
+    this.#pool.set(partition, idle)
+  }
+
+  /** Without an epoch bump, the leader could mistake the next batch for a duplicate of the failed one. */
+  discard(partition: string, { producerId, producerEpoch }: BatchIdentity): void {
+    if (producerEpoch + 1 < EPOCH_MAX)
+      this.release(partition, { producerId, producerEpoch: producerEpoch + 1, baseSequence: 0 })
+  }
+
+  async #allocate(): Promise<ProducerId> {
+    try {
+      const broker = await this.#cluster.any()
+      const response = await broker.request(InitProducerIdApi, { transactionalId: null, transactionTimeoutMs: 0 })
+      checked(response.errorCode, 'cannot get a producer id')
+      return { producerId: response.producerId, producerEpoch: response.producerEpoch }
+    } catch (error) {
+      this.#fresh = undefined
+      throw error
+    }
+  }
+}
