@@ -1,0 +1,249 @@
+import { type BrokerId, LoggerTree, randomUuid } from '@gregor/base'
+import { brokerValues, ConfigResourceType } from '@gregor/config'
+import { type ControllerNode, createControllerNode, type TakenOver } from '@gregor/controller'
+import { createBroker, createBrokerMemory, type KafkaBroker, planMemory, prepareWithin } from '@gregor/kafka-api'
+import type { LogManager } from '@gregor/log'
+import { type MetadataDelta, type MetadataRecord, supportedFeatures, withBucketSupport } from '@gregor/metadata'
+import { ReplicaManager } from '@gregor/replication'
+import { FailureDetector, PeerPool, type PeerServer } from '@gregor/rpc'
+import type { NodeConfig } from '../config/node-config.ts'
+import { BrokerRequests } from './broker-requests.ts'
+import { cleanerSettings } from './cleaner-settings.ts'
+import type { Component } from './component.ts'
+import { type Coordinators, createCoordinators } from './coordinators.ts'
+import type { DirectoryIdentities } from './directory-identities.ts'
+import { type HttpParts, LazyHttp } from './lazy-http.ts'
+import { logDirSettings } from './log-dir-settings.ts'
+import { logDirsOf } from './log-dirs-of.ts'
+import { logEndsOf } from './log-ends.ts'
+import type { MetadataLog } from './metadata-log.ts'
+import { checkBucketOfController } from './missing-bucket.ts'
+import type { NodeTier } from './node-tier.ts'
+import type { DescriptorPlan } from './plan-descriptors.ts'
+import { type Platform, platformFor } from './platform.ts'
+import { topicSettings } from './topic-settings.ts'
+
+/** What a node has read and opened before its parts are created. */
+export interface NodeResources {
+  readonly config: NodeConfig
+  readonly platform: Platform
+  readonly logs: LogManager
+  readonly identities: DirectoryIdentities
+  readonly metadataLog: MetadataLog
+  readonly descriptors: DescriptorPlan
+  readonly firstUsers: readonly MetadataRecord[]
+  readonly takenOver?: TakenOver | undefined
+  readonly onFailure: (error: Error) => void
+}
+
+/** The calls that the parts make to the node that runs them. */
+interface NodeCallbacks {
+  /** Undefined while the listeners for clients are open. */
+  readonly whyNotServing: () => string | undefined
+  /** The metadata index up to which the broker serves the partitions that it leads. */
+  readonly servedIndex: () => number
+  readonly onMetadata: (delta: MetadataDelta) => void
+}
+
+export interface NodeParts {
+  readonly server: PeerServer
+  readonly controller: ControllerNode
+  readonly replicas: ReplicaManager
+  readonly coordinators: Coordinators
+  readonly brokers: BrokerRequests
+  readonly broker: KafkaBroker
+  /** Undefined if this node has no bucket. */
+  readonly tier: NodeTier | undefined
+  readonly http: LazyHttp
+  readonly components: readonly Component[]
+}
+
+/** Creates the parts of a node and connects them to each other. Nothing listens until the node starts them. */
+export function composeNode(resources: NodeResources, node: NodeCallbacks): NodeParts {
+  const { config, platform, logs, identities, metadataLog, firstUsers, takenOver, onFailure } = resources
+  const { nodeId, roles, values } = config
+  const incarnationId = randomUuid(platform.random)
+  const { clusterId } = identities
+  // Creating the controller may already ask for the cluster id.
+  let liveClusterId = (): string | undefined => undefined
+  const identity = {
+    nodeId,
+    incarnationId,
+    clusterId: () => liveClusterId() ?? clusterId ?? '',
+    features: withBucketSupport(supportedFeatures, values['remote.log.storage.system.enable']),
+    directoryId: metadataLog.directoryId
+  }
+  const peers = platform.createPeers(identity)
+  const server = platform.createPeerServer({ ...config.rpc, identity })
+  const detector = new FailureDetector()
+  // Clients are not sent to the peer while the controller checks whether it is alive.
+  const onPeerLost = (peer: BrokerId): void => broker.peerLost(peer, client.reportPeerDown(peer))
+  const controller: ControllerNode = createControllerNode({
+    ...platformFor(platform, 'controller'),
+    nodeId,
+    incarnationId,
+    clusterId,
+    peers,
+    server,
+    detector,
+    voters: config.voters.map(({ id, host, port }) => ({ nodeId: id, host, port })),
+    bootstrapServers: config.bootstrapServers,
+    mayBootstrap: roles.controller,
+    storage: metadataLog.storage,
+    directoryId: metadataLog.directoryId,
+    firstUsers,
+    takenOver,
+    registers: roles.broker,
+    onReadmitted: () => identities.replaceDirectoryId(metadataLog.directoryId),
+    onMember: () => identities.update({ quorumMember: true }),
+    config: config.broker,
+    broker: () => ({
+      endpoints: config.advertised,
+      rpcHost: config.advertisedRpc.host,
+      rpcPort: config.advertisedRpc.port,
+      previousBrokerEpoch: logs.cleanShutdownEpoch,
+      storageId: identities.storageId
+    }),
+    // The controller unfences this broker, which sends clients to it, only once the broker can serve them.
+    appliedIndex: node.servedIndex,
+    lacksRoom: () => logs.isShort,
+    isCordoned: () => logs.isCordoned,
+    logEnds: () => logEndsOf(nodeId, image, logs),
+    onPeerLost,
+    logDirsOf: (id) => logDirsOf(brokers, id, image),
+    serveMisplacedState: (request) => brokers.answerMisplacedState(request),
+    serveBroker: (request) => brokers.answer(request),
+    onFailure
+  })
+  const { image, client } = controller
+  liveClusterId = () => image.clusterId
+  // These connections carry Follow streams and requests between brokers. The controller has its own.
+  const brokerPeers = new PeerPool(peers)
+  const memoryPlan = planMemory(values['gregor.memory.max.bytes'])
+  const memory = createBrokerMemory(memoryPlan)
+  const prepareBatch = prepareWithin(memory.requests, platform.prepareBatch)
+  const settingsOf = topicSettings({ image, nodeId, config: config.broker })
+  const openTier = values['remote.log.storage.system.enable'] ? platform.openTier : undefined
+  const replicas: ReplicaManager = new ReplicaManager({
+    ...platformFor(platform, 'replication'),
+    self: { brokerId: nodeId, brokerEpoch: () => controller.lifecycle.brokerEpoch },
+    image,
+    logs,
+    topicSettings: settingsOf,
+    isrAuthority: client,
+    controller: {
+      silentSinceMs: () => controller.lifecycle.unansweredSinceMs,
+      probe: () => controller.lifecycle.applied()
+    },
+    openFollowStream: (leader) => brokerPeers.connect(leader).follow(),
+    detector,
+    prepareBatch,
+    coldRecordsOf: openTier && ((log) => tier!.coldRecordsOf(log)),
+    tierRemainsOf: openTier && ((log, options) => tier!.remainsOf(log, options)),
+    reportPeerDown: onPeerLost,
+    onSettled: () => controller.lifecycle.applied(),
+    config: values,
+    limits: { streamsWindowBytes: memoryPlan.replication }
+  })
+  const tier: NodeTier | undefined = openTier?.({
+    config,
+    platform: platformFor(platform, 'tier'),
+    image,
+    controller,
+    logs,
+    replicas
+  })
+  const bucketCheck =
+    openTier === undefined && !roles.broker
+      ? checkBucketOfController(controller, { config, scheduler: platform.scheduler, onFailure })
+      : undefined
+  const brokers: BrokerRequests = new BrokerRequests({
+    nodeId,
+    image,
+    peers: brokerPeers,
+    serve: () => (node.whyNotServing() === undefined ? broker.serveBrokerRequest : undefined),
+    serveMisplacedState: (request) => coordinators.serveMisplacedState(request)
+  })
+  const coordinators = createCoordinators({
+    values,
+    platform,
+    controller,
+    replicas,
+    brokers,
+    settingsOf,
+    wasMigrated: takenOver !== undefined
+  })
+  const httpParts = (): HttpParts => {
+    const { clock, scheduler, random, logger, metrics } = platformFor(platform, 'broker')
+    return {
+      node: { nodeId, config: config.broker, metadata: controller, brokers, clock, scheduler, random, logger, metrics },
+      broker: broker.inside(),
+      whyNotServing: node.whyNotServing,
+      openRelay: (id) => {
+        const peer = image.brokers.get(id as BrokerId)
+        const address = peer
+          ? { host: peer.rpcHost, port: peer.rpcPort }
+          : config.voters.find((voter) => voter.id === id)
+        return address && brokerPeers.connect({ ...address, nodeId: id }).relay()
+      }
+    }
+  }
+  const http = new LazyHttp(() => platform.openHttp?.(httpParts()), platform.logger)
+  server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: http.acceptRelay })
+  // Subscribed before the Kafka API is created, so that its own listeners see replicas that have applied the change.
+  controller.onDelta(node.onMetadata)
+  const { groups, transactions, shareStates, shareCoordinator } = coordinators
+  const broker: KafkaBroker = createBroker({
+    nodeId,
+    listeners: config.clientListeners.map((listener) => ({
+      ...listener,
+      sasl: config.sasl.listeners.get(listener.name)
+    })),
+    config: config.broker,
+    createListener: platform.createClientListener,
+    memory,
+    connectionDescriptors: resources.descriptors.connections,
+    admin: config.admin,
+    interceptRequests: platform.interceptRequests,
+    ports: {
+      ...platformFor(platform, 'broker'),
+      loggers: platform.loggers ?? new LoggerTree(platform.logger, 'TRACE'),
+      metadata: controller,
+      controller: client,
+      replicas,
+      groups,
+      transactions,
+      shareStates,
+      shareCoordinator,
+      brokers,
+      checkSchemas: platform.schemaChecks?.(http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
+      logDirs: logs
+    }
+  })
+  const components: Component[] = [
+    { stop: () => brokerPeers.close() },
+    replication(resources, { controller, replicas }),
+    { onMetadata: (delta) => tier?.apply(delta), stop: () => tier?.close() },
+    { stop: () => bucketCheck?.cancel() },
+    coordinators
+  ]
+  return { server, controller, replicas, coordinators, brokers, broker, tier, http, components }
+}
+
+/** Applies partition changes and dynamic broker configs to the logs and their replicas. */
+function replication(
+  { config, logs }: NodeResources,
+  { controller, replicas }: Pick<NodeParts, 'controller' | 'replicas'>
+): Component {
+  return {
+    onMetadata(delta) {
+      if (config.roles.broker) replicas.apply(delta)
+      if (!delta.configs.some(({ type }) => type === ConfigResourceType.broker)) return
+      const values = brokerValues(controller.image, config.nodeId, config.broker)
+      logs.configureCleaner(cleanerSettings(values))
+      logs.configureDirs(logDirSettings(values))
+      replicas.configureRates(values)
+    },
+    stop: () => replicas.shutdown()
+  }
+}
