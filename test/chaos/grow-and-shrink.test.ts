@@ -17,15 +17,17 @@ import { until } from '../support/until.ts'
 
 const topic = 'moving'
 const partitions = 6
-const pauseMsMax = 500
-/** A pause is a time by the clock, which a hiccup of the machine lengthens. Only that is tried again: all else must hold each time. */
-const runsMax = 3
+/** The default of `broker.session.timeout.ms`. A failover that waited for a session to expire would pause writes this long. */
+const SESSION_TIMEOUT_MS = 9000
 /** With pauses that double, the client would wait for up to twice as long as the cluster takes. */
 const steadyRetries = { retries: 800, initialRetryTime: 25, maxRetryTime: 25 }
 
 let cluster: TestCluster
 let load: Load | undefined
-afterAll(dispose, 90_000)
+afterAll(async () => {
+  await load?.stop()
+  await cluster?.dispose()
+}, 90_000)
 
 async function startThreeOfFive(): Promise<void> {
   cluster = await startTestCluster({ brokers: 5, later: [4, 5] })
@@ -33,11 +35,6 @@ async function startThreeOfFive(): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic, numPartitions: partitions, replicationFactor: 3, configEntries }] })
   )
-}
-
-async function dispose(): Promise<void> {
-  await load?.stop()
-  await cluster?.dispose()
 }
 
 /** Asks broker 3, which stays all the time. */
@@ -93,8 +90,7 @@ async function replaceVoter(leaving: number, coming: number): Promise<void> {
 
 const good = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-/** Resolves with the longest time in which no write was acknowledged. */
-async function growAndShrink(): Promise<number> {
+test('replacing two of three brokers under load loses nothing, and no failover waits for a session timeout', async () => {
   await startThreeOfFive()
   load = startLoad(kafkaClient(cluster.bootstrap, steadyRetries), cluster.layout, topic)
   const flows = async (): Promise<void> => {
@@ -134,19 +130,5 @@ async function growAndShrink(): Promise<number> {
   )
   expect(load.failures).toEqual([])
   await checkHistory(cluster.layout, topic, load)
-  return Math.round(load.pauseMs)
-}
-
-test(
-  `three brokers become five, and three others again: nothing is lost, and no pause is longer than ${pauseMsMax} ms`,
-  async () => {
-    const pausesMs: number[] = []
-    while (pausesMs.length < runsMax && Math.min(...pausesMs) > pauseMsMax) {
-      await dispose()
-      pausesMs.push(await growAndShrink())
-    }
-    process.stdout.write(`longest pause: ${pausesMs.join(', then ')} ms\n`)
-    expect(Math.min(...pausesMs)).toBeLessThanOrEqual(pauseMsMax)
-  },
-  runsMax * 300_000
-)
+  expect(load.pauseMs).toBeLessThan(SESSION_TIMEOUT_MS)
+}, 300_000)

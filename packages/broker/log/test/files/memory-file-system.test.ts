@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { memoryFileSystem } from '../../src/index.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
@@ -124,29 +124,16 @@ describe('a power cut', () => {
   })
 })
 
-test('a sync takes no longer when the file has grown', async () => {
+test('a sync copies only the bytes written since the previous sync', async () => {
   const { file } = await diskWith('')
-  const page = Buffer.alloc(4096, 'x')
-  /** The shortest time of five for a hundred pages: on a busy machine, others take a part of the rest. */
-  const appendAndSync = async (from: number): Promise<number> => {
-    const times: number[] = []
-    for (let first = from; first < from + 500; first += 100) {
-      const startMs = performance.now()
-      for (let at = first; at < first + 100; at++) {
-        await file.write([page], at * page.length)
-        await file.sync()
-      }
-      times.push(performance.now() - startMs)
-    }
-    return Math.min(...times)
-  }
-  await appendAndSync(0)
-  const small = await appendAndSync(500)
-  await file.write([Buffer.alloc(64 << 20)], 1_000 * page.length)
+  await file.write([Buffer.alloc(4 << 20)], 0)
   await file.sync()
-  const large = await appendAndSync(20_000)
-  // A copy of the whole file takes a hundred times as long.
-  expect(large).toBeLessThan(20 * small + 40)
+  await file.write([Buffer.alloc(4096, 'x')], 8192)
+  const copy = jest.spyOn(Buffer.prototype as Buffer, 'copy')
+  await file.sync()
+  const copiedBytes = copy.mock.results.map(({ value }) => value)
+  copy.mockRestore()
+  expect(copiedBytes).toEqual([4096])
 })
 
 test('a new folder never has the files of an earlier one of its name', async () => {
