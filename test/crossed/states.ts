@@ -1,10 +1,15 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { expect } from '@jest/globals'
 import { type Client, type Configs, retry } from '../procedures/support/client.ts'
 import { commitOffsets, expectOffsets } from '../procedures/support/group-offsets.ts'
 import { type Entry, expectSameEntries, Ledger, messages } from '../procedures/support/ledger.ts'
 import { acceptJobs, type Delivery, startOffsetOf } from '../procedures/support/share-worker.ts'
 import { beginTransaction, type OpenTransaction, writeTransactions } from '../procedures/support/transaction.ts'
+import { until } from '../support/until.ts'
 import type { KafkaFolders } from './kafka-folders.ts'
+
+/** More than two default retention check intervals. */
+const RETENTION_TIMEOUT_MS = 660_000
 
 /** A topic of one partition in some state, and a model of what it must serve. */
 export abstract class State {
@@ -28,6 +33,9 @@ export abstract class State {
 
   /** Writes records, and waits until the partition is in its state with them. */
   abstract fill(label: string): Promise<void>
+
+  /** Waits for background work that the broker does only every few minutes. */
+  async settle(): Promise<void> {}
 
   check(): Promise<void> {
     return this.ledger.check()
@@ -53,14 +61,27 @@ export abstract class State {
 }
 
 export class Tiered extends State {
-  protected override readonly configs = { 'remote.storage.enable': true, 'local.retention.ms': 1000 }
+  protected override readonly configs = {
+    'remote.storage.enable': true,
+    'local.retention.ms': 1000,
+    'segment.ms': 1000
+  }
+  #lastOffset = -1
 
   async fill(label: string): Promise<void> {
     for (let batch = 0; batch < 4; batch++) await this.ledger.write(messages(`${label}-${batch}`, 500, 1000))
-    const last = this.ledger.entries.at(-1)!.offset
-    await retry('removing the local copy', async () =>
-      expect(await this.client.offset(this.topic, 'localStart')).toBeGreaterThan(last)
-    )
+    this.#lastOffset = this.ledger.entries.at(-1)!.offset
+    // Only closed segments are uploaded, and the first write after `segment.ms` closes the active one.
+    await pause(1100)
+    await this.ledger.write(messages(`${label}-tail`, 1))
+    const isUploaded = async () =>
+      expect(await this.client.offset(this.topic, 'lastTiered')).toBeGreaterThanOrEqual(this.#lastOffset)
+    await retry('uploading', isUploaded, 1000)
+  }
+
+  override async settle(): Promise<void> {
+    const isRemoved = async () => (await this.client.offset(this.topic, 'localStart')) > this.#lastOffset
+    await until('the local segments are removed', () => pause(2000).then(isRemoved), RETENTION_TIMEOUT_MS)
   }
 }
 
@@ -87,14 +108,18 @@ export class Compacted extends State {
   }
 }
 
-/** One transaction stays open from the first records until the first check. */
+/** One transaction stays open from just before the event until the first check. */
 export class Transactional extends State {
   #open: OpenTransaction | undefined
   #hasOpened = false
   #isOpenInTopic = false
 
-  async fill(label: string): Promise<void> {
-    await writeTransactions(this.ledger, label, messages(label, 200))
+  fill(label: string): Promise<void> {
+    return writeTransactions(this.ledger, label, messages(label, 200))
+  }
+
+  /** The transaction starts only now, so that it does not time out during the first wait for retention. */
+  override async settle(): Promise<void> {
     if (this.#hasOpened) return
     this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
     this.#hasOpened = this.#isOpenInTopic = true

@@ -7,6 +7,8 @@ import { freePorts } from './ports.ts'
 export interface TestStore extends Seaweed {
   /** The whole bucket, for a look at it. */
   readonly bucket: S3Bucket
+  /** Unlike `settings`, these leave the intervals of uploads and retention at their defaults. */
+  readonly connectionSettings: Seaweed['settings']
 }
 
 /** The bucket that settings of a broker name. */
@@ -21,6 +23,7 @@ export async function startTestStore(): Promise<TestStore> {
   return {
     ...seaweed,
     settings: { ...seaweed.settings, ...haste },
+    connectionSettings: seaweed.settings,
     bucket,
     dispose: async () => {
       bucket.close()
