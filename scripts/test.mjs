@@ -44,6 +44,11 @@ const suites = {
   consistency: { config: oneByOne },
   /** The cluster of docker-compose.yml in containers; COMPOSE_MINUTES says for how long they suffer. */
   compose: { config: oneByOne, before: [['node', 'scripts/image.mjs']] },
+  /** deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
+  kubernetes: {
+    config: { ...oneByOne, testTimeout: 600_000 },
+    before: [['scripts/install-kubernetes.sh'], ['node', 'scripts/image.mjs']]
+  },
   /** The web console in Chromium. */
   console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install-chromium.sh']] },
   /** The commands of README and docs, as a reader runs them. */

@@ -13,7 +13,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   image: { why: 'installs from a registry, and needs Docker', by: 'test/compose/compose.test.ts' },
   docker: { why: 'needs Docker', by: 'test/compose/compose.test.ts' },
   systemd: { why: 'changes a host that systemd runs', by: 'test/deploy/systemd.test.ts' },
-  kubernetes: { why: 'needs a Kubernetes cluster', by: 'test/deploy/kubernetes.test.ts' },
+  kubernetes: { why: 'needs a Kubernetes cluster', by: 'test/kubernetes/procedures.test.ts' },
   monitoring: { why: 'needs Docker', by: 'test/observability' },
   acls: { why: 'needs brokers with an authorizer', by: 'test/cluster/acls.test.ts' },
   logins: { why: 'needs a cluster at which clients log in', by: 'test/interop/sasl.test.ts' },

@@ -8,6 +8,7 @@ export interface Program {
   readonly lines: readonly string[]
   /** What it has complained of. */
   readonly errors: readonly string[]
+  readonly pid: number | undefined
   readonly running: boolean
   /** Writes a line to its input. */
   tell(line: string): void
@@ -30,6 +31,7 @@ export function startProgram(command: string, args: readonly string[]): Program 
   return {
     lines,
     errors,
+    pid: child.pid,
     get running() {
       return child.exitCode === null && child.signalCode === null
     },

@@ -11,7 +11,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   'plan-a-cluster': 'It has no steps.',
   'install-with-systemd': 'test/deploy/systemd.test.ts installs the unit, and kills its broker.',
   'run-in-containers': 'test/compose starts the containers, and kills them.',
-  'install-in-kubernetes': 'It needs a Kubernetes cluster. test/deploy/kubernetes.test.ts only checks the manifests.'
+  'install-in-kubernetes': 'test/kubernetes installs the manifests in a real cluster, and kills brokers.'
 }
 
 const headings = (page: string, heading: RegExp): string[] =>

@@ -231,7 +231,10 @@ class Node {
     if (this.#serving && config.values['controlled.shutdown.enable']) {
       logger.info({}, 'shutdown: transferring leadership of partitions')
       const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
-      logger.info({}, letGo ? 'shutdown: leadership of all partitions transferred' : 'shutdown: no controller responded; continuing')
+      logger.info(
+        {},
+        letGo ? 'shutdown: leadership of all partitions transferred' : 'shutdown: no controller responded; continuing'
+      )
     }
     logger.info({}, 'shutdown: closing the listeners')
     await http.close()
