@@ -72,7 +72,7 @@ const doctor = async (): Promise<string> => {
 
 describe('a cluster under load', () => {
   test('gregor.nodes.allow.plaintext: its nodes change to TLS, one after the other', async () => {
-    expect(await doctor()).toMatch(/security: .* in the clear with broker 1,2,3/)
+    expect(await doctor()).toMatch(/security: .* brokers 1, 2, 3 in plaintext/)
     settings = {
       ...settings,
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',

@@ -358,6 +358,6 @@ describe('a broker is lost', () => {
         todo: 'start broker 3'
       })
     )
-    expect(found.some(({ what }) => what.includes('that would refuse acks=all after the next failure'))).toBe(true)
+    expect(found.some(({ what }) => what.includes('would reject acks=all after the next failure'))).toBe(true)
   })
 })

@@ -51,7 +51,7 @@ describe('a cluster with TLS', () => {
     expect(consumed.stdout.trim().split('\n').toSorted()).toEqual(['one', 'two'])
     const { stdout, code } = await gregor(['doctor'], { config: clientConfig })
     expect(code).toBe(0)
-    expect(stdout).toMatch(/ok +certificates: 3 certificates, valid for \d+ days at least/)
+    expect(stdout).toMatch(/ok +certificates: 3 certificates, valid for at least \d+ days/)
   }, 120_000)
 
   test('tells Prometheus when its certificates expire', async () => {

@@ -109,17 +109,17 @@ describe('without broker 3', () => {
     const page = await browser.open(consoleUrl(cluster))
     const titles = [
       '1 partition has no leader',
-      '1 partition refuses writes with acks=all',
-      'One more failure stops the quorum',
-      'Broker 3 is fenced',
-      '1 partition lacks an in-sync replica'
+      '1 partition rejects writes with acks=all',
+      'One more failure will stop the quorum',
+      `Broker 3 at 127.0.0.1:${cluster.layout.brokers[2]!.kafkaPort} is down`,
+      '1 partition is under-replicated'
     ]
     await until('the problems are listed in order', async () => {
       const shown = await problems(page).getByRole('heading').allTextContents()
       return shown.filter((title) => titles.includes(title)).join() === titles.join()
     })
-    const refusing = problems(page).filter({ hasText: 'refuses writes' })
-    expect(await refusing.innerText()).toMatch(/since [\d: -]+\n.*Broker 3 is gone.*which is 2.*payments-0/s)
+    const refusing = problems(page).filter({ hasText: 'rejects writes' })
+    expect(await refusing.innerText()).toMatch(/since [\d: -]+\n.*Broker 3 is down.*which is 2.*payments-0/s)
     await checkPage(page, 'overview-problems')
 
     await pressOn(refusing.getByRole('link', { name: 'What to do' }))
@@ -170,8 +170,8 @@ describe('without broker 3', () => {
   test('the last broker serves the first screen without a quorum, and says so first', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
-    await problems(page).first().getByText('Broker 1 reaches no active controller').waitFor()
-    await problems(page).getByText('Broker 2 does not answer').waitFor()
+    await problems(page).first().getByText('The metadata quorum has no reachable leader').waitFor()
+    await problems(page).getByText(/^Broker 2 at .* does not respond$/).waitFor()
     await page.getByText('Partitions: not checked').waitFor()
     await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
     await page.getByText('This broker reaches no leader of the quorum').waitFor()

@@ -54,7 +54,7 @@ test('the login leads to the page that was asked for, where a read-only console 
 test('a user without rights is told which one is missing, and sees no green', async () => {
   const page = await openAs('guest')
   await page.getByText('Nothing is wrong in what could be checked').waitFor()
-  await page.getByRole('link', { name: /Disks: not checked No right: Describe/ }).waitFor()
+  await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
   await goTo(page, '/quorum')
   await page.getByRole('alert').getByText('Describe').waitFor()
   for (const path of [

@@ -217,7 +217,7 @@ describe('a share group', () => {
       expect.stringMatching(/^4\s+1 scheduled$/),
       'No backlog'
     ])
-    await until('the first screen has checked it', async () => /\d groups|Group \w+ is/.test(await problems()))
+    await until('the first screen has checked it', async () => /\d groups|group \w+ is/.test(await problems()))
     expect(await problems()).not.toContain('mailers')
   })
 

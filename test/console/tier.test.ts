@@ -38,7 +38,7 @@ test('the page of the topic shows what waits and why, and the first screen leads
   await sees(page, /stand still in orders-0 .*AccessDenied.*credentials s3:PutObject/)
   await checkPage(page, 'topic-tiered')
   await goTo(page, '/')
-  await sees(page, 'Tiered storage: uploads and retention stand still in 1 partition')
+  await sees(page, 'Uploads and retention stand still in 1 tiered partition')
   await checkPage(page, 'overview-bucket-fails')
   await follow(page, 'Why')
   await sees(page, /2 closed segments .* wait for an upload/)

@@ -211,7 +211,7 @@ test(
     await until('node 1 knows of both', () => logOf(1).includes('voters 2, 3 have lost'), waitMs)
     const { stdout: findings } = await gregor(['doctor'])
     expect(findings).toMatch(/voters 2, 3 have lost their metadata.*\n.*gregor recover-quorum/)
-    expect(findings).not.toMatch(/start broker|advertised\.listeners|all replicas in sync/)
+    expect(findings).not.toMatch(/start broker|advertised\.listeners|ok +partitions/)
 
     const dryRun = await recover(1, '--dry-run')
     expect(dryRun).toMatchObject({

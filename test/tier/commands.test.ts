@@ -98,7 +98,7 @@ test('while all is well, the commands tell where the records are', async () => {
   expect((await gregor('topics', 'describe', 'orders')).stdout).toMatch(
     /^tiered: 0 B on the leaders, [1-9].* in the bucket, 0 B to upload$/m
   )
-  expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* of 2 tiered partitions/m)
+  expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* in 2 tiered partitions/m)
 })
 
 test('the console counts the bucket when it tells what a lower retention.bytes deletes', async () => {
@@ -120,7 +120,7 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
     60_000
   )
   expect(why.stdout).toMatch(/^orders-0: uploads fail\n.*for an upload.*the bucket cold is full.*- raise its quota/s)
-  expect((await gregor('doctor')).stdout).toMatch(/^PROBLEM +bucket: uploads fail in orders-0 .*is full/m)
+  expect((await gregor('doctor')).stdout).toMatch(/^PROBLEM +bucket: uploads fail in 1 tiered partition \(orders-0\).*is full/m)
   proxy.treat = pass
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })

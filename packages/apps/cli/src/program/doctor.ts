@@ -6,8 +6,8 @@ export function addDoctor(program: Command): void {
   clusterCommand(
     program,
     'doctor',
-    'check the cluster, and each broker at its advertised address; exit code 1 if something is wrong'
-  ).action((options: ClusterOptions) =>
-    onCluster(options, async (session) => (await import('@gregor/admin/health')).examine(session))
+    'check the health of the cluster and of each broker; exits with 1 if it finds a problem'
+  ).option('--admin <host:port>', 'the admin server to query for metrics, groups and transactions; default: the first that responds').action((options: ClusterOptions) =>
+    onCluster(options, async (session) => (await import('../commands/doctor.ts')).doctor(session))
   )
 }

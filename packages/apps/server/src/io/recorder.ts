@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { type MetricDefinition, type Timer, untilNextTick } from '@gregor/base'
 import { brokerMetrics } from '@gregor/kafka-api'
-import type { LevelName, RateName } from '@gregor/console-api'
+import type { LevelName, RateName } from '@gregor/admin/health'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import { logMetrics } from '@gregor/log'

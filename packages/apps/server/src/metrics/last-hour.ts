@@ -1,4 +1,4 @@
-import type { History } from '@gregor/console-api'
+import type { History } from '@gregor/admin/health'
 
 export const SAMPLE_EVERY_MS = 10_000
 const SAMPLES_MAX = 360

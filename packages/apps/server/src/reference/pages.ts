@@ -1,3 +1,4 @@
+import { alertOf, type ConditionId, conditions, runbookOf } from '@gregor/admin/health'
 import type { MetricDefinition } from '@gregor/base'
 import { allBrokerKeys, allClientMetricsKeys, allGroupKeys, allTopicKeys } from '@gregor/config'
 import { advertisedApis, neededAccess } from '@gregor/kafka-api'
@@ -68,6 +69,7 @@ export function referencePages(): ReferencePage[] {
         metricTable(metricTables.flatMap((table) => Object.values(table)))
       )
     },
+    { name: 'health.md', text: page('Health conditions', healthIntroduction, healthTable()) },
     {
       name: 'cli.md',
       text: page('Command line', commandIntroduction, commandReference(gregorProgram()))
@@ -108,6 +110,23 @@ export function referencePages(): ReferencePage[] {
       )
     }
   ]
+}
+
+const healthIntroduction = `\`gregor doctor\`, \`GET /admin/v1/health\` and the console's overview report these conditions. The alerts in \`deploy/prometheus/alerts.yml\` use the same thresholds, but wait for their own \`for\` period.
+
+- Only a finding with the level \`problem\` makes \`gregor doctor\` exit with 1. Conditions that are based on load or on past events have the level \`remark\`.
+- A finding is pending until it is known to have lasted for the time in the table. The console lists pending findings and those with the severity \`info\` as remarks.
+- A check whose facts cannot be collected reports \`not-checked\`. For the checks \`brokers\`, \`quorum\` and \`partitions\`, that is a problem.`
+
+function healthTable(): string {
+  const rows = (Object.keys(conditions) as ConditionId[]).map((id) => {
+    const { when, threshold, severity, level, forMinutes } = conditions[id]
+    const [alert, runbook] = [alertOf(id), runbookOf(id)]
+    const pending = forMinutes === 0 ? '' : `${forMinutes * 60} s`
+    const link = runbook === null ? '' : `[${runbook}](../runbooks/${runbook}.md)`
+    return [`\`${id}\``, when.replace('{}', String(threshold)), severity, level, pending, alert ?? '', link]
+  })
+  return table(['condition', 'reported when', 'severity', 'level', 'pending for', 'alert', 'runbook'], rows)
 }
 
 function page(title: string, introduction: string, body: string): string {

@@ -1,164 +1,161 @@
-import { addressText, sizeText } from '@gregor/base'
-import { count, duration } from '@gregor/base/format'
-import { list } from '../format/table.ts'
-import type { BrokerFacts } from './broker-facts.ts'
-import { type Check, type Finding, problem, remark } from './finding.ts'
+import { addressText, groupBy } from '@gregor/base'
+import { count, duration, roughly } from '@gregor/base/format'
+import { brokerSubject, type CheckResult, named, type Observation, splitAtColon } from './check.ts'
+import { isLeaderless, lostVoters } from './check-quorum.ts'
+import { type ConditionId, thresholdOf } from './conditions.ts'
+import type { BrokerFacts, BrokerProbe, BrokerStatus, Facts } from './facts.ts'
 
-/** Checks that every advertised address answers and that the controller hears from every broker. */
-export function checkReach(facts: readonly BrokerFacts[]): Check {
-  const findings = facts.flatMap(({ broker, failure }): Finding[] => {
-    const { id, fenced } = broker
-    const at = `broker ${id} at ${addressText(broker)}`
-    if (fenced && failure !== undefined) return [problem(`${at} is down: ${failure}`, `start broker ${id}`)]
-    if (fenced) {
-      const todo = `check in the log of broker ${id} whether it can reach the controllers`
-      return [problem(`${at} is fenced although it answers: the controller does not hear from it`, todo)]
-    }
-    if (failure === undefined) return []
-    return [
-      problem(
-        `${at} cannot be reached from here, although the cluster considers it alive: ${failure}`,
-        `correct advertised.listeners of broker ${id}, or the network between`
-      )
-    ]
-  })
-  findings.push(...sharedAddresses(facts))
-  return { name: 'brokers', summary: `${count(facts.length, 'broker')} at their advertised addresses`, findings }
+const about = (id: number, ...key: string[]) => ({ key: [id, ...key].join(' '), subjects: [brokerSubject(id)] })
+
+export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.find(({ id }) => id === broker)
+
+/** Why a check of all brokers is incomplete. A broker that is down is not a reason, because it has its own finding. */
+export const unprobed = ({ brokers }: Facts): string | undefined =>
+  brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
+  (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')
+
+/** Reads one status field of every running broker, from its admin port or else from its vitals. */
+function statuses<Field extends keyof BrokerStatus>(facts: Facts, field: Field) {
+  const running = facts.brokers.filter(({ probe, fenced }) => probe.value && !fenced)
+  const read = running.map(({ id, status }) => ({ id, value: status?.[field] ?? vitalsOf(facts, id)?.[field] }))
+  const silent = read.filter(({ value }) => value === undefined).map(({ id }) => id)
+  const why = `no status from ${named('broker', silent)}; check admin.listener and admin.port`
+  const known = read.filter(({ value }) => value !== undefined) as { id: number; value: BrokerStatus[Field] }[]
+  return { known, unknown: unprobed(facts) ?? (silent.length > 0 ? why : undefined) }
 }
 
-/** Finds brokers with the same advertised address: one of them gets the requests for the other. */
-function sharedAddresses(facts: readonly BrokerFacts[]): Finding[] {
-  const byAddress = groups(facts, ({ broker }) => addressText(broker))
-  return byAddress.flatMap(([address, ids]) =>
-    ids.length === 1
-      ? []
-      : [problem(`brokers ${list(ids)} all advertise ${address}`, 'set a different advertised.listeners for each')]
+/** Groups broker ids by a value, and skips brokers without one. */
+function idsBy(brokers: readonly BrokerFacts[], valueOf: (broker: BrokerFacts) => string | undefined) {
+  return Array.from(groupBy(brokers, valueOf)).flatMap(([value, own]) =>
+    value === undefined ? [] : { value, ids: own.map(({ id }) => id) }
   )
 }
 
-/** Checks that all brokers belong to one cluster, agree on who is alive, and support the same versions. */
-export function checkAgreement(facts: readonly BrokerFacts[]): Check {
-  const findings: Finding[] = []
-  const ids = groups(facts, ({ clusterId }) => clusterId)
-  if (ids.length > 1)
-    findings.push(
-      problem(
-        `there are several clusters behind these addresses: ${ids.map(([id, who]) => `${id} (broker ${list(who)})`).join(', ')}`,
-        'correct the addresses, or the log.dirs of the broker that is in the wrong cluster'
-      )
-    )
-  const views = groups(facts, ({ sees }) => sees?.join(','))
-  if (views.length > 1)
-    findings.push(
-      problem(
-        `brokers disagree about who is alive: ${views.map(([seen, who]) => `broker ${list(who)} sees ${seen}`).join('; ')}`,
-        'run this again; if it persists, the broker with the different view cannot reach the controllers'
-      )
-    )
-  const versions = groups(facts, ({ apis }) => apis)
-  if (versions.length > 1)
-    findings.push(
-      remark(
-        `brokers support different versions of the protocol: ${versions.map(([, who]) => `broker ${list(who)}`).join(' against ')}`,
-        'this is normal during an upgrade; otherwise upgrade the older ones'
-      )
-    )
-  return { name: 'agreement', summary: 'one cluster id, one view of who is alive, one version', findings }
-}
-
-/** Groups brokers by their answer; leaves out those that did not answer. */
-function groups(
-  facts: readonly BrokerFacts[],
-  answer: (facts: BrokerFacts) => string | undefined
-): [string, number[]][] {
-  const found = new Map<string, number[]>()
-  for (const item of facts) {
-    const value = answer(item)
-    if (value !== undefined) found.set(value, [...(found.get(value) ?? []), item.broker.id])
-  }
-  return [...found]
-}
-
-/** With a larger difference, timestamps, retention and lags in time are misleading. */
-const SKEW_MS = 2000
-
-/** Checks that the brokers' clocks agree, as far as HTTP dates show it. */
-export function checkClocks(facts: readonly BrokerFacts[]): Check {
-  const clocks = facts.flatMap(({ broker, clock }) => (clock === undefined ? [] : [{ id: broker.id, ...clock }]))
-  const untold = facts.filter(({ failure, clock }) => failure === undefined && clock === undefined)
-  const findings: Finding[] = []
-  const sorted = clocks.toSorted((a, b) => a.aheadMs - b.aheadMs)
-  const [first, last] = [sorted[0], sorted.at(-1)]
-  if (first !== undefined && last !== undefined) {
-    const apart = last.aheadMs - first.aheadMs
-    if (apart - first.uncertainMs - last.uncertainMs > SKEW_MS)
-      findings.push(
-        problem(
-          `the clock of broker ${last.id} is ${duration(apart)} ahead of that of broker ${first.id}`,
-          'synchronize the clocks of their hosts with NTP'
-        )
-      )
-  }
-  if (untold.length > 0)
-    findings.push(
-      remark(
-        `broker ${list(untold.map(({ broker }) => broker.id))} did not report its time`,
-        'its admin port must be reachable from here (admin.listener, admin.port): the time comes from its HTTP Date header'
-      )
-    )
-  const most = Math.max(0, ...clocks.map(({ aheadMs }) => Math.abs(aheadMs)))
+export function checkReach(facts: Facts): CheckResult {
+  // The quorum's finding explains why these brokers do not respond.
+  const brokers = facts.brokers.filter(({ id }) => lostVoters(facts)?.ids.includes(id) !== true)
+  const shared = idsBy(brokers, addressText).map(
+    ({ value, ids }): Observation | false =>
+      ids.length > 1 && {
+        condition: 'shared-address',
+        ...about(ids[0]!),
+        title: `${named('broker', ids)} all advertise ${value}`,
+        todo: 'give each broker its own advertised.listeners'
+      }
+  )
   return {
-    name: 'clocks',
-    summary: `${count(clocks.length, 'clock')} within ${duration(Math.max(1000, most))} of this machine's, by the Date of admin HTTP`,
-    findings
+    summary: `${count(brokers.length, 'broker')} reachable at the advertised address`,
+    observations: [...brokers.map((broker) => absenceOf(broker, isLeaderless(facts))), ...shared],
+    unknown: brokers.find(({ probe }) => probe.isUnknown)?.probe.failure
   }
 }
 
-/** Checks that brokers report to be ready. Shortages come with what to do about them. */
-export function checkReadiness(facts: readonly BrokerFacts[]): Check {
-  const findings = facts.flatMap(({ broker, unready }): Finding[] => {
-    // Fenced brokers are reported by another check.
-    if (unready === undefined || broker.fenced) return []
-    return unready.split('\n').map((line) => {
-      const [what, todo] = splitAtColon(line)
-      return problem(`broker ${broker.id} is not ready for all clients: ${what}`, todo)
+function absenceOf(broker: BrokerFacts, isMetadataStale: boolean): Observation | false {
+  const { id, fenced, probe } = broker
+  const failure = probe.isUnknown ? undefined : probe.failure
+  const name = `broker ${id} at ${addressText(broker)}`
+  const common = { ...about(id), sinceMs: fenced ? broker.fencedMs : undefined }
+  if (failure === undefined) {
+    const detail = 'it sends no heartbeats or has not caught up with the metadata, so it leads no partitions'
+    const todo = `if broker ${id} is running, check in its log whether it can reach the controllers`
+    return fenced && { ...common, condition: 'broker-fenced', title: `broker ${id} is fenced`, detail, todo }
+  }
+  // Without a controller, a dead broker is never fenced.
+  if (fenced || isMetadataStale) {
+    const title = `${name} ${fenced ? 'is down' : 'does not respond'}`
+    return { ...common, condition: 'broker-down', title, detail: failure, todo: `start broker ${id}` }
+  }
+  const title = `${name} cannot be reached from here, although the controller considers it alive`
+  const todo = `correct advertised.listeners of broker ${id}, or check the network`
+  return { ...common, condition: 'broker-unreachable', title, detail: failure, todo }
+}
+
+export function checkAgreement(facts: Facts): CheckResult {
+  const differences = (condition: ConditionId, valueOf: (probe: BrokerProbe) => string, what: string, todo: string) => {
+    const sides = idsBy(facts.brokers, ({ probe }) => probe.value && valueOf(probe.value))
+    const describe = ({ value, ids }: (typeof sides)[number]): string =>
+      condition === 'mixed-versions' ? named('broker', ids) : `${value} (${named('broker', ids)})`
+    const detail = sides.map(describe).join(' versus ')
+    return sides.length > 1 && { condition, title: `brokers report different ${what}`, detail, todo, subjects: [] }
+  }
+  const fixCluster = 'correct the addresses, or log.dirs of the broker that is in the wrong cluster'
+  const fixView = 'if this persists, check whether the broker with the different view can reach the controllers'
+  const upgrade = 'this is normal during an upgrade; otherwise upgrade the older brokers'
+  return {
+    summary: 'all brokers report the same cluster id, live brokers and API versions',
+    observations: [
+      differences('mixed-clusters', ({ clusterId }) => clusterId, 'cluster ids', fixCluster),
+      differences('brokers-disagree', ({ liveBrokers }) => liveBrokers.join(), 'sets of live brokers', fixView),
+      differences('mixed-versions', ({ apis }) => apis, 'API versions', upgrade)
+    ],
+    unknown: unprobed(facts)
+  }
+}
+
+export function checkClocks(facts: Facts): CheckResult {
+  // The two sources measure against different clocks, so they cannot be mixed. Use the one that covers more brokers.
+  const direct = statuses({ ...facts, vitals: { value: [] } }, 'clock')
+  const relayed = statuses({ ...facts, brokers: facts.brokers.map((broker) => ({ ...broker, status: {} })) }, 'clock')
+  const { known, unknown } = direct.known.length > relayed.known.length ? direct : relayed
+  const sorted = known.map(({ id, value }) => ({ id, ...value })).sort((a, b) => a.aheadMs - b.aheadMs)
+  const [first, last] = [sorted[0], sorted.at(-1)]
+  const limitMs = thresholdOf('clock-skew') * 1000
+  const skew: Observation | false = first !== undefined &&
+    last !== undefined &&
+    last.aheadMs - last.uncertainMs - (first.aheadMs + first.uncertainMs) > limitMs && {
+      condition: 'clock-skew',
+      title: `the clock of broker ${last.id} is ${duration(last.aheadMs - first.aheadMs)} ahead of broker ${first.id}`,
+      detail: 'timestamps, retention and time lag depend on the clocks',
+      todo: 'synchronize the clocks of both hosts with NTP',
+      subjects: [last.id, first.id].map(brokerSubject)
+    }
+  return { summary: `${count(sorted.length, 'clock')} within ${roughly(limitMs)}`, observations: [skew], unknown }
+}
+
+export function checkReadiness(facts: Facts): CheckResult {
+  const { known, unknown } = statuses(facts, 'shortages')
+  const observations = known.flatMap(({ id, value }) => {
+    // The disk check reports these directories.
+    const full = vitalsOf(facts, id)?.dirs.filter(({ isShort }) => isShort) ?? []
+    return value.map((line, index): Observation | false => {
+      const [detail, todo = `check the log of broker ${id}`] = splitAtColon(line)
+      const title = `broker ${id} is not ready for all clients`
+      const isReported = full.some(({ path }) => line.includes(path))
+      return !isReported && { condition: 'broker-not-ready', ...about(id, String(index)), title, detail, todo }
     })
   })
-  return { name: 'readiness', summary: 'no broker is short of anything', findings }
+  return { summary: 'no broker is low on resources', observations, unknown }
 }
 
-function splitAtColon(line: string): [string, string] {
-  const at = line.indexOf(': ')
-  return at < 0 ? [line, 'look at its log'] : [line.slice(0, at), line.slice(at + 2)]
-}
-
-const FREE_BYTES_MIN = 1 << 30
-const FREE_SHARE_MIN = 0.05
-
-/** Checks that the disks work and have free space. */
-export function checkDisks(facts: readonly BrokerFacts[]): Check {
-  const findings: Finding[] = []
-  let least = Infinity
-  for (const { broker, dirs = [] } of facts) {
-    for (const { path, offline, usableBytes, totalBytes } of dirs) {
-      const where = `${path} of broker ${broker.id}`
-      if (offline)
-        findings.push(
-          problem(`${where} is offline`, `look at its disk and at the log of broker ${broker.id}, then restart it`)
-        )
-      if (usableBytes === null) continue
-      least = Math.min(least, usableBytes)
-      const tight = totalBytes !== null && usableBytes < totalBytes * FREE_SHARE_MIN
-      if (usableBytes < FREE_BYTES_MIN || tight)
-        findings.push(
-          problem(
-            `${where} has ${sizeText(usableBytes)} left${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`,
-            'free some space: lower retention.ms or retention.bytes of large topics, delete topics, move replicas to another log dir or broker, or use a larger disk'
-          )
-        )
-    }
+export function checkCertificates(facts: Facts): CheckResult | undefined {
+  const { known, unknown } = statuses(facts, 'certificateDays')
+  const all = known.flatMap(({ id, value }) => value.map(([listener, days]) => ({ id, listener, days })))
+  if (all.length === 0 && unknown === undefined) return undefined
+  const observations = all.map(
+    ({ id, listener, days }): Observation | false =>
+      days < thresholdOf('certificate-expires') && {
+        condition: 'certificate-expires',
+        ...about(id, listener),
+        title: `the certificate of listener ${listener} on broker ${id} ${days < 0 ? 'has expired' : `expires in ${count(days, 'day')}`}`,
+        todo: 'replace the file at ssl.keystore.location; the broker reloads it within 10 s, without a restart'
+      }
+  )
+  const days = Math.min(...all.map((certificate) => certificate.days))
+  return {
+    summary: `${count(all.length, 'certificate')}, valid for at least ${count(days, 'day')}`,
+    observations,
+    unknown
   }
-  const summary =
-    least === Infinity ? 'log dirs are online; no broker reports its free space' : `at least ${sizeText(least)} free`
-  return { name: 'disks', summary, findings }
+}
+
+export function checkSecurity({ brokers }: Facts): CheckResult | undefined {
+  const ids = brokers.filter(({ probe }) => probe.value?.hasOpenNodePort).map(({ id }) => id)
+  const open: Observation = {
+    condition: 'open-node-port',
+    title: `client listeners are secured, but other nodes connect to ${named('broker', ids)} in plaintext`,
+    detail: 'anyone who can reach that port has full access',
+    todo: 'map the first of controller.listener.names to SSL in listener.security.protocol.map, or keep its ports in a private network',
+    subjects: ids.map(brokerSubject)
+  }
+  return ids.length === 0 ? undefined : { summary: '', observations: [open] }
 }

@@ -1,66 +1,52 @@
+import { groupBy } from '@gregor/base'
 import { count } from '@gregor/base/format'
-import { partitionText } from '@gregor/client'
 import type { DrainStatus } from '../brokers/drain-status.ts'
-import type { MoveProgress } from '../moves/copies.ts'
-import { type Check, type Finding, problem, remark, some } from './finding.ts'
+import { brokerSubject, type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
+import type { Facts } from './facts.ts'
 
-/** Checks that partitions which move to other brokers get there, and that brokers can give their replicas away. */
-export function checkMoves(moves: readonly MoveProgress[], drains: readonly DrainStatus[]): Check {
-  const findings = [...held(moves), ...idle(moves), ...drains.flatMap(drainFinding)]
-  const summary = moves.length === 0 ? 'no partition moves' : `${count(moves.length, 'partition')} on the way`
-  return { name: 'moves', summary, findings }
-}
-
-/** Moves that wait for a broker. */
-function held(moves: readonly MoveProgress[]): Finding[] {
-  return byTarget(moves, ({ state }) => state === 'down').map(([broker, names]) =>
-    problem(
-      `${count(names.length, 'partition')} cannot move to broker ${broker}, which is down: ${some(names)}`,
-      `start broker ${broker}, or end these moves with kafka-reassign-partitions.sh --cancel`
-    )
-  )
-}
-
-/** Brokers that get nothing, although they have more to copy. */
-function idle(moves: readonly MoveProgress[]): Finding[] {
-  const copies = moves.flatMap((move) => move.copies)
-  const receives = (id: number): boolean =>
-    copies.some(({ broker, bytesPerSecond }) => broker === id && bytesPerSecond !== null)
-  return byTarget(moves, ({ state, bytes, totalBytes }) => state === 'copying' && (bytes ?? 0) < (totalBytes ?? 0))
-    .filter(([broker]) => !receives(broker))
-    .map(([broker, names]) =>
-      remark(
-        `broker ${broker} has copied nothing just now of ${some(names)}`,
-        `run this again; if it persists, look at the log of broker ${broker}`
+/** Checks that reassignments and drains make progress. */
+export function checkMoves(facts: Facts): CheckResult {
+  if (facts.moves.value === undefined) return notChecked(facts.moves.failure)
+  const { moves, drains } = facts.moves.value
+  const copies = moves.flatMap((move) => (move.leader < 0 ? [] : move.copies.map((copy) => ({ ...move, ...copy }))))
+  const ofTargets = Array.from(groupBy(copies, ({ broker }) => broker)).flatMap(
+    ([broker, own]): (Observation | false)[] => {
+      const blocked = own.filter(({ state }) => state === 'down')
+      const unfinished = own.filter(
+        ({ state, bytes, totalBytes }) => state === 'copying' && (bytes ?? 0) < (totalBytes ?? 0)
       )
-    )
-}
-
-function byTarget(
-  moves: readonly MoveProgress[],
-  matches: (copy: MoveProgress['copies'][number]) => boolean
-): [broker: number, names: string[]][] {
-  const found = new Map<number, string[]>()
-  for (const move of moves) {
-    if (move.leader < 0) continue
-    for (const copy of move.copies.filter(matches)) {
-      found.set(copy.broker, [...(found.get(copy.broker) ?? []), partitionText(move)])
+      return [
+        blocked.length > 0 && {
+          condition: 'move-blocked',
+          key: broker,
+          title: `broker ${broker} is down, which blocks the reassignment of ${count(blocked.length, 'partition')}`,
+          todo: `start broker ${broker}, or cancel the reassignment with kafka-reassign-partitions.sh --cancel`,
+          subjects: blocked.map(partitionSubject)
+        },
+        unfinished.length > 0 &&
+          own.every(({ bytesPerSecond }) => bytesPerSecond === null) && {
+            condition: 'move-idle',
+            key: broker,
+            title: `broker ${broker} made no progress copying ${count(unfinished.length, 'partition')}`,
+            todo: `if this persists, check the log of broker ${broker}`,
+            subjects: unfinished.map(partitionSubject)
+          }
+      ]
     }
-  }
-  return [...found]
+  )
+  const summary = `${count(moves.length, 'reassignment')} in progress`
+  return { summary, observations: [...ofTargets, ...drains.map(ofDrain)] }
 }
 
-function drainFinding({ broker, state, up, stuck }: DrainStatus): Finding[] {
+function ofDrain({ broker, state, up, stuck }: DrainStatus): Observation | false {
+  const common = { key: broker, subjects: [brokerSubject(broker)] }
+  const undrain = `\`gregor brokers undrain ${broker}\``
   if (state === 'drained') {
-    const next = `${up ? 'stop it and run' : 'run'} \`gregor brokers remove ${broker}\``
-    return [remark(`broker ${broker} is drained`, `${next}, or \`gregor brokers undrain ${broker}\` to keep it`)]
+    const todo = `${up ? 'stop it and run' : 'run'} \`gregor brokers remove ${broker}\`, or run ${undrain} to keep it`
+    return { ...common, condition: 'broker-drained', title: `broker ${broker} is drained`, todo }
   }
-  if (stuck.length === 0) return []
-  const examples = stuck.slice(0, 3).map(({ reason }) => reason)
-  return [
-    problem(
-      `broker ${broker} cannot give away ${count(stuck.length, 'replica')}: ${examples.join('; ')}`,
-      `\`gregor brokers drain ${broker}\` shows all of them, \`gregor brokers undrain ${broker}\` ends the drain`
-    )
-  ]
+  const title = `${count(stuck.length, 'replica')} cannot be moved off broker ${broker}`
+  const reasons = stuck.slice(0, 3).map(({ reason }) => reason)
+  const todo = `run \`gregor brokers drain ${broker}\` for the full list, or ${undrain} to cancel the drain`
+  return stuck.length > 0 && { ...common, condition: 'drain-stuck', title, detail: reasons.join('; '), todo }
 }

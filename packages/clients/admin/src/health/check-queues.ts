@@ -1,31 +1,30 @@
-import { Semaphore } from '@gregor/base'
 import { count } from '@gregor/base/format'
-import { KafkaError } from '@gregor/client'
-import type { Session } from '../session.ts'
-import { allGroups } from '../groups/all-groups.ts'
-import { isRedriveGroup } from '../queues/dead-letter-reader.ts'
-import { queueFacts, queueFindings } from '../why/queue-facts.ts'
-import { type Check, type Finding, remark } from './finding.ts'
+import { retentionFindings, workerFindings } from '../why/queue-facts.ts'
+import { partitionFindings } from '../why/share-sentences.ts'
+import { type CheckResult, notChecked, type Observation, splitAtColon } from './check.ts'
+import type { ConditionId } from './conditions.ts'
+import type { Facts } from './facts.ts'
+import type { Finding } from './finding.ts'
 
-const AT_ONCE_MAX = 8
-
-/** Checks that share groups can deliver their records and keep their dead letters. No check in a cluster without any. */
-export async function examineQueues(session: Session): Promise<Check[]> {
-  const { groups } = await allGroups(session.cluster)
-  const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
-  if (queues.length === 0) return []
-  const gate = new Semaphore(AT_ONCE_MAX)
-  const findings = await Promise.all(queues.map(({ id }) => gate.run(() => findingsOf(session, id))))
-  return [
-    { name: 'queues', summary: `${count(queues.length, 'share group')}, nothing is held up`, findings: findings.flat() }
-  ]
-}
-
-async function findingsOf(session: Session, group: string): Promise<Finding[]> {
-  try {
-    return queueFindings(await queueFacts(session, { group }))
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    return [remark(`group ${group} cannot be examined: ${error.message}`, `run \`gregor why --group ${group}\` later`)]
-  }
+/** Reports the findings of `gregor why --group` for every share group. */
+export function checkQueues({ queues }: Facts): CheckResult | undefined {
+  if (queues.value === undefined) return notChecked(queues.failure)
+  const { items, missing } = queues.value
+  if (items.length + missing.length === 0) return undefined
+  const observations = items.flatMap((queue) => {
+    const group = queue.state.id
+    const as = (ifProblem: ConditionId, findings: readonly Finding[]) =>
+      findings.map(({ level, what, todo }, index): Observation => {
+        const [title, detail] = splitAtColon(what)
+        const condition = level === 'problem' ? ifProblem : 'queue-waits'
+        return { condition, key: `${group} ${index}`, title, detail, todo, subjects: [{ type: 'group', group }] }
+      })
+    return [
+      ...as('dead-letters-misconfigured', queue.deadLetterFault ? [queue.deadLetterFault] : []),
+      ...as('queue-expires', retentionFindings(queue)),
+      ...as('queue-stalled', [...queue.reports.partitions.flatMap(partitionFindings), ...workerFindings(queue)])
+    ]
+  })
+  const unknown = [...missing, ...items.flatMap(({ reports }) => reports.missing)][0]
+  return { summary: `${count(items.length, 'share group')}, none is stalled`, observations, unknown }
 }

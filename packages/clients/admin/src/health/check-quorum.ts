@@ -1,49 +1,81 @@
-import { duration } from '@gregor/base/format'
-import type { QuorumState } from '../brokers/quorum-state.ts'
-import { type Check, type Finding, problem, remark } from './finding.ts'
+import { count, plural } from '@gregor/base/format'
+import type { QuorumState } from '../quorum-state.ts'
+import { type CheckResult, namedAre, notChecked, type Observation } from './check.ts'
+import { thresholdOf } from './conditions.ts'
+import type { Facts } from './facts.ts'
 
-export interface QuorumCheck extends Check {
-  readonly isLeaderless?: boolean
-  /** Voters that run, but have lost their metadata and wait for a quorum. */
-  readonly lostVoters?: readonly number[]
-}
-
-const LAG_MAX = 100
-const SILENT_MS_MAX = 10_000
+/** A shorter timeout is enough for a fenced broker, because the controller has already missed its heartbeats. */
+const FENCED_SILENT_MS = 1000
+const subjects = [{ type: 'quorum' }] as const
 
 export const recoveryHint = 'If most voters have lost their disks, see `gregor recover-quorum --help`'
 
-/** Checks that the metadata quorum has a leader and that all voters follow it. `failure`: why it could not be asked. */
-export function checkQuorum(quorum: QuorumState | undefined, failure?: string): QuorumCheck {
-  if (quorum === undefined || quorum.leader < 0) {
-    const [, lost, remedy] = /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(failure ?? '') ?? []
-    if (lost !== undefined) {
-      const findings = [problem(`the metadata quorum has no leader: ${lost}`, remedy!)]
-      return { name: 'quorum', summary: '', findings, isLeaderless: true, lostVoters: lost.match(/\d+/g)!.map(Number) }
+export const isLeaderless = ({ quorum }: Facts): boolean => !quorum.isUnknown && (quorum.value?.leader ?? -1) < 0
+
+/** Finds the voters that are running but have lost their metadata. The error message of DescribeQuorum names them. */
+export function lostVoters({ quorum }: Facts): { ids: number[]; detail: string; todo: string } | undefined {
+  const [, detail, todo] =
+    /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(quorum.failure ?? '') ?? []
+  return detail === undefined ? undefined : { ids: detail.match(/\d+/g)!.map(Number), detail, todo: todo! }
+}
+
+/** True if a member has not fetched from the leader recently, by the leader's clock. */
+export function isSilent({ members }: QuorumState, id: number, isFenced: boolean): boolean {
+  const nowMs = members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
+  const silentMs = nowMs - (members.find((member) => member.id === id)?.lastFetchMs ?? 0)
+  return silentMs > (isFenced ? FENCED_SILENT_MS : thresholdOf('voter-silent') * 1000)
+}
+
+export function checkQuorum(facts: Facts): CheckResult {
+  const { value: quorum, failure } = facts.quorum
+  if (isLeaderless(facts)) {
+    const { detail, todo } = lostVoters(facts) ?? {
+      detail: `metadata cannot change, so no partition leader is elected${failure ? ` (${failure})` : ''}`,
+      todo: `start controllers until a majority of the voters is running. ${recoveryHint}`
     }
-    const what = `the metadata quorum has no reachable leader${failure === undefined ? '' : `: ${failure}`}`
-    const todo = `start controllers until a majority of controller.quorum.voters runs. ${recoveryHint}`
-    return { name: 'quorum', summary: '', findings: [problem(what, todo)], isLeaderless: true }
+    const title = 'the metadata quorum has no reachable leader'
+    return { summary: '', observations: [{ condition: 'no-active-controller', title, detail, todo, subjects }] }
   }
+  if (quorum === undefined) return notChecked(failure)
+  const isFenced = (id: number): boolean => facts.brokers.some((broker) => broker.id === id && broker.fenced)
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
-  // By the clock of the leader.
-  const now = quorum.members.find(({ role }) => role === 'leader')?.lastFetchMs ?? null
-  const findings = voters.flatMap(({ id, lag, lastFetchMs, logEndOffset }): Finding[] => {
-    const silentMs = now === null || lastFetchMs === null ? 0 : now - lastFetchMs
-    const todo = `check whether node ${id} runs, and in its log whether it reaches node ${quorum.leader}`
-    if (silentMs > SILENT_MS_MAX) return [problem(`voter ${id} has been silent for ${duration(silentMs)}`, todo)]
-    if (lag <= LAG_MAX) return []
-    // A new leader counts a voter as empty until it responds.
-    const what =
-      logEndOffset <= 1 ? 'has not confirmed any metadata to this leader' : `is ${lag} records of metadata behind`
-    return [problem(`voter ${id} ${what}`, todo)]
-  })
-  if (voters.length === 2) {
-    const todo = 'it stops when either of them is down: add a third, see "Replace a voter" in docs/operate/recover.md'
-    findings.push(remark('the quorum has 2 voters', todo))
-  } else if (voters.length % 2 === 0)
-    findings.push(
-      remark(`the quorum has ${voters.length} voters`, 'an odd number tolerates as many failures with one node less')
-    )
-  return { name: 'quorum', summary: `leader ${quorum.leader}, ${voters.length} voters follow`, findings }
+  const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isFenced(id)))
+  const silent = voters.filter((voter) => !following.includes(voter))
+  const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1
+  const who = `${namedAre(
+    'voter',
+    silent.map(({ id }) => id)
+  )} silent`
+  const observations: (Observation | false)[] = [
+    silent.length > 0 && {
+      ...(spare > 0
+        ? { condition: 'voter-silent', title: who }
+        : { condition: 'quorum-at-risk', title: 'one more failure will stop the quorum', detail: who }),
+      todo: `check that each silent voter is running and can reach node ${quorum.leader}, before you stop another node`,
+      sinceMs: Math.max(...silent.map(({ lastFetchMs }) => lastFetchMs ?? 0)) || undefined,
+      subjects
+    },
+    ...following.map(
+      ({ id, lag, logEndOffset }): Observation | false =>
+        lag > thresholdOf('quorum-member-lags') && {
+          condition: 'quorum-member-lags',
+          key: id,
+          // A new leader treats a member's log as empty until the member responds.
+          title: `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`}`,
+          todo: `wait if it is catching up; otherwise check in its log whether it can reach node ${quorum.leader}`,
+          subjects
+        }
+    ),
+    voters.length % 2 === 0 && {
+      condition: 'even-voters',
+      title: `the quorum has ${voters.length} voters`,
+      detail: `it tolerates no more failures than a quorum of ${voters.length - 1}`,
+      todo:
+        voters.length === 2
+          ? 'add a third voter, because the quorum stops if either one fails'
+          : 'add or remove a voter',
+      subjects
+    }
+  ]
+  return { summary: `leader ${quorum.leader}, ${count(voters.length, 'voter')}, ${spare} may fail`, observations }
 }

@@ -1,40 +1,33 @@
-import { groupBy, sizeText } from '@gregor/base'
-import { count } from '@gregor/base/format'
-import { partitionText } from '@gregor/client'
-import type { Session } from '../session.ts'
-import { brokerValues } from '../brokers/broker-values.ts'
-import { type TierReports, tierReports } from '../tier/tier-reports.ts'
-import { troubleText } from '../tier/tier-text.ts'
-import { causeAndTodo, tierTroubles } from '../tier/troubles.ts'
-import type { BrokerFacts } from './broker-facts.ts'
-import { type Check, problem, remark, some } from './finding.ts'
+import { groupBy } from '@gregor/base'
+import { count, sizeText } from '@gregor/base/format'
+import { causeAndTodo } from '../tier/troubles.ts'
+import { brokerSubject, type CheckResult, named, type Observation, partitionSubject } from './check.ts'
+import type { Facts } from './facts.ts'
+import { sum } from './history.ts'
 
-const key = 'remote.log.storage.system.enable'
-
-/** No check in a cluster without a bucket. */
-export async function examineTier(session: Session, facts: readonly BrokerFacts[]): Promise<Check[]> {
-  const reached = facts.filter(({ failure }) => failure === undefined)
-  const values = await Promise.all(reached.map(({ broker }) => brokerValues(session.cluster, broker.id, [key])))
-  return values.some((own) => own.get(key) === 'true') ? [checkTier(await tierReports(session, {}))] : []
-}
-
-export function checkTier({ partitions, withoutBucket, missing }: TierReports): Check {
-  const unusable = Array.from(
-    groupBy(withoutBucket, ({ message }) => message),
-    ([message, own]) => {
-      const { cause, todo } = causeAndTodo(message)
-      const brokers = `${own.length === 1 ? 'broker' : 'brokers'} ${some(own.map(({ broker }) => String(broker)))}`
-      return problem(`${brokers} cannot use it: ${cause}`, todo)
+export function checkTier({ tier, nowMs }: Facts): CheckResult | undefined {
+  if (tier === undefined) return undefined
+  const { troubles, withoutBucket, missing, size } = tier
+  const ofBrokers = Array.from(groupBy(withoutBucket, ({ message }) => message).values(), (own): Observation => {
+    const { cause: detail, todo } = causeAndTodo(own[0]!.message)
+    const ids = own.map(({ broker }) => broker)
+    const title = `${named('broker', ids)} cannot use the bucket`
+    return { condition: 'bucket-fails', key: ids.join(), title, detail, todo, subjects: ids.map(brokerSubject) }
+  })
+  const ofPartitions = Array.from(
+    groupBy(troubles, ({ what, todo }) => `${what}: ${todo}`),
+    ([key, own]): Observation => {
+      const { kind, what, cause: detail, todo, forMs } = own.toSorted((a, b) => b.forMs - a.forMs)[0]!
+      const condition = kind === 'fails' ? 'bucket-fails' : 'uploads-behind'
+      const title = `${what} in ${count(sum(own.map(({ partitions }) => partitions)), 'tiered partition')}`
+      const subjects = own.flatMap(({ places }) => places.map(partitionSubject))
+      return { condition, key, title, detail, todo, subjects, sinceMs: nowMs - forMs }
     }
   )
-  const troubles = tierTroubles(partitions).map((trouble) =>
-    problem(troubleText(trouble, ` in ${some(trouble.places.map(partitionText))}`), trouble.todo)
-  )
-  const unknown = missing.map((why) => remark(`it was not examined in full: ${why}`, 'see the log of each broker'))
-  const bytes = partitions.reduce((sum, { remote }) => sum + (remote?.bytes ?? 0), 0)
+  const stored = size ? `${sizeText(size.bytes)} in ${count(size.partitions, 'tiered partition')}, ` : ''
   return {
-    name: 'bucket',
-    summary: `${sizeText(bytes)} of ${count(partitions.length, 'tiered partition')}, nothing fails or is behind`,
-    findings: [...unusable, ...troubles, ...unknown]
+    summary: `${stored}no failures or backlog`,
+    observations: [...ofPartitions, ...ofBrokers],
+    unknown: missing[0]
   }
 }

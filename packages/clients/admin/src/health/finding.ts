@@ -1,17 +1,9 @@
-/** A finding of a check. */
+/** A finding of `gregor why` about a share group. */
 export interface Finding {
-  /** A problem ends the command with exit code 1; a remark does not. */
+  /** A problem makes the command exit with code 1; a remark does not. */
   readonly level: 'problem' | 'remark'
   readonly what: string
   readonly todo: string
-}
-
-/** One check: what it examined, and its findings. */
-export interface Check {
-  readonly name: string
-  /** The result when there are no findings. */
-  readonly summary: string
-  readonly findings: readonly Finding[]
 }
 
 export const problem = (what: string, todo: string): Finding => ({ level: 'problem', what, todo })
@@ -19,7 +11,7 @@ export const remark = (what: string, todo: string): Finding => ({ level: 'remark
 
 const NAMES_MAX = 10
 
-/** The first names, and the number of the others. */
+/** Lists the first names and counts the rest. */
 export function some(names: readonly string[]): string {
   const more = names.length - NAMES_MAX
   return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`

@@ -1,10 +1,10 @@
 import { groupBy } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
 import type { Activity, TierProblem } from '@gregor/tier'
+import { thresholdOf } from '../health/conditions.ts'
 import type { LeaderTier } from './tier-reports.ts'
 
-/** The limit of the alert GregorUploadsBehind. */
-const BEHIND_MS_MAX = 30 * 60_000
+const BEHIND_MS_MAX = thresholdOf('uploads-behind') * 1000
 
 /** One thing that goes wrong between partitions and the bucket. */
 export interface TierTrouble {

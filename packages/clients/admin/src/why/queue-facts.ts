@@ -2,6 +2,7 @@ import { groupBy } from '@gregor/base'
 import { count, duration } from '@gregor/base/format'
 import { type Address, ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import type { Session } from '../session.ts'
+import { thresholdOf } from '../health/conditions.ts'
 import { type Finding, problem, remark, some } from '../health/finding.ts'
 import { membersAt, describeShareOffsets, type SharePartitionLag } from '../groups/describe-share.ts'
 import { totalLag } from '../groups/lag.ts'
@@ -69,9 +70,6 @@ async function retentionOf(
 
 const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
 
-/** The part of retention.ms after which a record that is not done is in danger. */
-const NEAR_RETENTION = 0.8
-
 /** What is wrong with a queue as a whole. */
 export function queueFindings(facts: QueueFacts): Finding[] {
   return [
@@ -82,11 +80,11 @@ export function queueFindings(facts: QueueFacts): Finding[] {
   ]
 }
 
-function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Finding[] {
+export function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Finding[] {
   return [...groupBy(partitions.filter(hasLag), ({ topic }) => topic)].flatMap(([topic, own]) => {
     const ageMs = 1000 * Math.max(...own.map(({ lagSeconds }) => lagSeconds ?? 0))
     const keptMs = retentionMs.get(topic) ?? Infinity
-    if (ageMs < NEAR_RETENTION * keptMs) return []
+    if (ageMs < thresholdOf('queue-expires') * keptMs) return []
     return problem(
       `group ${state.id} may lose records of ${topic}: the oldest that is not done is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
       `add workers, or keep records longer with \`gregor configs set topic ${topic} retention.ms=…\``
@@ -94,7 +92,7 @@ function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Find
   })
 }
 
-function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
+export function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
   // The members that serve HTTP workers fetch without an assignment.
   const fetched = new Set(
     reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)

@@ -1,10 +1,14 @@
 import { PartitionIndex, type TopicId } from '@gregor/base'
 import { expect, test } from '@jest/globals'
-import { checkTier } from '../../src/health/check-tier.ts'
+import { tierFacts } from '../../src/health/collect.ts'
+import { evaluate } from '../../src/health/evaluate.ts'
 import type { LeaderTier, TierReports } from '../../src/tier/tier-reports.ts'
 import { sizesText } from '../../src/tier/tier-text.ts'
 import { causeAndTodo } from '../../src/tier/troubles.ts'
 import { judgeTier } from '../../src/why/why-tier.ts'
+import { facts } from '../health/support.ts'
+
+const findingsOf = (reports: TierReports) => evaluate(facts({ tier: tierFacts(reports) })).flatMap(({ findings }) => findings)
 
 const atMs = 10_000_000
 const well: LeaderTier = {
@@ -59,23 +63,19 @@ test('why names the cause once, and the disk that is full first', () => {
 
 test.each([
   [waiting(29), []],
-  [waiting(31), [/^uploads are behind in orders-0 .*too slowly/]],
+  [waiting(31), [/^uploads are behind in 1 tiered partition \(orders-0\): .*too slowly/]],
   [waiting(31, 'uncommitted'), [/a transaction is still open/]]
 ])('a backlog is a problem after half an hour (%#)', (report, expected) => {
-  expect(checkTier(told(report)).findings.map(({ what }) => what)).toEqual(
+  expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(
     expected.map((text) => expect.stringMatching(text))
   )
 })
 
-test('doctor tells one cause once, for all partitions and all brokers', () => {
+test('the health check reports each cause once, for all partitions and all brokers', () => {
   const withoutBucket = [1, 2].map((broker) => ({ broker, message: 'it does not exist. Create it' }))
-  expect(checkTier({ ...told(full(0, 2), full(1, 3)), withoutBucket }).findings).toEqual([
-    { level: 'problem', what: 'brokers 1, 2 cannot use it: it does not exist', todo: 'create it' },
-    {
-      level: 'problem',
-      what: 'uploads fail in orders-0, orders-1 (for 3 min 0 s): it is full (507)',
-      todo: 'raise its quota'
-    }
+  expect(findingsOf({ ...told(full(0, 2), full(1, 3)), withoutBucket })).toMatchObject([
+    { level: 'problem', what: 'uploads fail in 2 tiered partitions (orders-0, orders-1): it is full (507)', todo: 'raise its quota', sinceMs: facts().nowMs - 180_000 },
+    { level: 'problem', what: 'brokers 1, 2 cannot use the bucket: it does not exist', todo: 'create it' }
   ])
 })
 

@@ -1,43 +1,21 @@
-/** Something that a problem hurts, or that causes it. Each has a page. */
-export type ProblemSubject =
-  | { readonly type: 'partition'; readonly topic: string; readonly partition: number }
-  | { readonly type: 'group'; readonly group: string }
-  | { readonly type: 'broker'; readonly broker: number }
-  | { readonly type: 'quorum' | 'transactions' }
+import type { HealthFinding } from '@gregor/admin/health'
 
-export interface ClusterProblem {
-  /** The same as long as the problem lasts. */
-  readonly id: string
-  readonly severity: 'critical' | 'warning'
-  readonly title: string
-  /** The cause, and who is hurt. */
-  readonly detail: string
-  readonly sinceMs: number
-  /** False when `sinceMs` is only when the console first saw it. */
-  readonly isSinceKnown: boolean
-  /** The first one explains why. */
-  readonly subjects: readonly ProblemSubject[]
-  readonly moreSubjects: number
-  readonly nextStep: string
-  /** The name of a page in docs/runbooks. */
-  readonly runbook: string | null
-}
-
-/** A check that found nothing wrong, with its proof, or why it could not be made. */
-export interface ClusterCheck {
-  readonly name: 'Partitions' | 'Brokers' | 'Quorum' | 'Disks' | 'Groups' | 'Transactions'
-  readonly state: 'passed' | 'unknown'
-  readonly text: string
+export interface ClusterFinding extends HealthFinding {
+  /** When the console first saw the finding. */
+  readonly firstSeenMs: number
 }
 
 export type TrendName = 'bytesIn' | 'bytesOut' | 'produceP99' | 'lagSeconds'
 
 export interface OverviewAnswer {
-  /** Worst first. */
-  readonly problems: readonly ClusterProblem[]
-  readonly checks: readonly ClusterCheck[]
+  /** The findings that need attention, worst first. */
+  readonly problems: readonly ClusterFinding[]
+  /** Advice, and findings that are still pending. */
+  readonly remarks: readonly ClusterFinding[]
+  /** The checks that passed, with their summaries, and the incomplete checks, with the reason. */
+  readonly checks: readonly { readonly name: string; readonly state: 'passed' | 'unknown'; readonly text: string }[]
   readonly counts: { readonly brokers: number; readonly topics: number; readonly partitions: number }
-  /** Of the whole cluster, every 10 s. Null without the right to describe it. */
+  /** Cluster-wide samples at 10 s intervals. Null if the caller may not describe the cluster. */
   readonly trends: Readonly<Record<TrendName, readonly (number | null)[]>> | null
 }
 

@@ -1,5 +1,6 @@
+import { sum } from '@gregor/admin/health'
 import type { HttpNode } from '@gregor/http'
-import { combined, sum, timesOf, valuesAt } from '../vitals/history.ts'
+import { combined, timesOf, valuesAt } from '../vitals/history.ts'
 import { clusterVitals } from '../vitals/index.ts'
 import type { ChartName, ChartsAnswer, OverviewAnswer, TrendName } from './answers.ts'
 

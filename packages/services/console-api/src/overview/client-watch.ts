@@ -1,95 +1,80 @@
+import { type GroupFacts, groupsBehind, type InternalFacts, isLate, NAMED_GROUPS_MAX } from '@gregor/admin/health'
 import { isRedriveGroup } from '@gregor/admin/queues'
 import { roughly } from '@gregor/base/format'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { historyAt } from '../groups/history.ts'
 import { scheduledIn } from '../groups/lag-total.ts'
-import { type GroupLag, groupLags } from '../groups/lags.ts'
+import { groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
 import { Recent } from '../vitals/recent.ts'
-import { checkGroups, groupsBehind, LagTrend, NAMED_GROUPS_MAX } from './check-groups.ts'
-import { checkTransactions } from './check-transactions.ts'
-import { unknown, type Verdict } from './conditions.ts'
 
 const GROUPS_FRESH_MS = 5000
-/** All partitions are asked for their producers. */
+/** Reading the transactions queries every partition. */
 const TRANSACTIONS_FRESH_MS = 15_000
 const WATCHES_MAX = 50
+/** Longer than the usual interval between two offset commits. */
+const TREND_MS = 120_000
 
-/** The groups and transactions that one caller may see. They take many requests, so its tabs share the result. */
-class ClientWatch {
-  readonly #node: HttpNode
-  readonly #caller: Caller
-  readonly #trend = new LagTrend()
-  readonly #groups: Recent<Verdict>
-  readonly #transactions: Recent<Verdict>
+/** Measures how the lag of late groups changes, to distinguish falling behind from catching up. */
+export class LagTrend {
+  #samples: { readonly atMs: number; readonly lags: ReadonlyMap<string, number | null> }[] = []
 
-  constructor(node: HttpNode, caller: Caller) {
-    this.#node = node
-    this.#caller = caller
-    this.#groups = new Recent(node, GROUPS_FRESH_MS, () => this.#checkGroups())
-    this.#transactions = new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
-      const { transactions, missing } = await openTransactions({ node, caller })
-      return checkTransactions(transactions, missing)
+  add<Group extends Omit<GroupFacts, 'growth'>>(groups: readonly Group[], nowMs: number): (Group & GroupFacts)[] {
+    const lags = new Map(groups.filter(isLate).map(({ id, lag }) => [id, lag]))
+    this.#samples = [...this.#samples.filter(({ atMs }) => nowMs - atMs <= TREND_MS), { atMs: nowMs, lags }]
+    return groups.map((group) => {
+      const before = this.#samples.find((sample) => sample.lags.has(group.id))?.lags.get(group.id) ?? group.lag
+      return { ...group, growth: (group.lag ?? 0) - (before ?? 0) }
     })
-  }
-
-  async verdicts(): Promise<Verdict[]> {
-    const [groups, transactions] = await Promise.all([this.#groups.get(), this.#transactions.get()])
-    return [
-      groups.value ?? unknown('Groups', groups.failure),
-      transactions.value ?? unknown('Transactions', transactions.failure)
-    ]
-  }
-
-  async #checkGroups(): Promise<Verdict> {
-    const session = this.#caller.openSession()
-    const { groups: all, missing } = await groupLags({ node: this.#node, caller: this.#caller, session }).finally(
-      session.close
-    )
-    // Such a group only marks which dead letters were sent again. No worker is meant to read for it.
-    const groups = all.filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
-    const nowMs = this.#node.clock.wallMs()
-    const watched = this.#trend.add(groups.map(withoutScheduled), nowMs)
-    const named = new Set(
-      groupsBehind(watched)
-        .slice(0, NAMED_GROUPS_MAX)
-        .map(({ id }) => id)
-    )
-    const losses = await Promise.all(
-      groups.map(async (group) => (named.has(group.id) ? this.#lastLoss(group, nowMs) : undefined))
-    )
-    return checkGroups(
-      watched.map((group, index) => ({ ...group, lastLoss: losses[index] })),
-      missing,
-      nowMs
-    )
-  }
-
-  /** Only a loss from about the time at which the group fell behind can explain it. */
-  async #lastLoss({ id, coordinator, lagSeconds }: GroupLag, nowMs: number): Promise<string | undefined> {
-    const history = await historyAt(this.#caller, coordinator, id)
-    const loss = history?.events.findLast(({ what }) => what === 'left')
-    if (loss === undefined || nowMs - loss.atMs > (lagSeconds! + 60) * 1000) return undefined
-    const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
-    return `A member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}.`
   }
 }
 
-/** Records that wait for their time are no backlog, however many more of them are written. */
-const withoutScheduled = (group: GroupLag): GroupLag => ({
-  ...group,
-  lag: group.lag === null ? null : Math.max(0, group.lag - scheduledIn(group.partitions))
-})
+async function readGroups(node: HttpNode, caller: Caller, trend: LagTrend) {
+  const session = caller.openSession()
+  const { groups, missing } = await groupLags({ node, caller, session }).finally(session.close)
+  const nowMs = node.clock.wallMs()
+  const current = groups
+    // A redrive group only records which dead letters were resent, and has no workers.
+    .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
+    .map(({ id, state, lag, lagSeconds, worst, partitions, coordinator }) => {
+      // Scheduled records are not a backlog.
+      const due = lag === null ? null : Math.max(0, lag - scheduledIn(partitions))
+      return { id, state, lag: due, lagSeconds, worst, coordinator }
+    })
+  const items = trend.add(current, nowMs)
+  const explain = async (group: (typeof items)[number]): Promise<void> => {
+    const loss = (await historyAt(caller, group.coordinator, group.id))?.events.findLast(({ what }) => what === 'left')
+    // A member that left long before the group fell behind is not the cause.
+    if (loss === undefined || nowMs - loss.atMs > (group.lagSeconds! + 60) * 1000) return
+    const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
+    Object.assign(group, { lastLoss: `a member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}` })
+  }
+  await Promise.all(groupsBehind(items).slice(0, NAMED_GROUPS_MAX).map(explain))
+  return { items, missing }
+}
 
-const watches: Part<Map<string, ClientWatch>> = { open: () => new Map() }
+function watchOf(node: HttpNode, caller: Caller) {
+  const trend = new LagTrend()
+  return {
+    groups: new Recent(node, GROUPS_FRESH_MS, () => readGroups(node, caller, trend)),
+    transactions: new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
+      const { transactions: items, missing } = await openTransactions({ node, caller })
+      return { items, missing }
+    })
+  }
+}
 
-export function checkClients(node: HttpNode, caller: Caller): Promise<Verdict[]> {
+const watches: Part<Map<string, ReturnType<typeof watchOf>>> = { open: () => new Map() }
+
+/** The groups and transactions that a caller may see. Reading them takes many requests, so the result is cached per caller. */
+export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`
-  const watch = byCaller.get(key) ?? new ClientWatch(node, caller)
-  // The map is in the order of use.
+  const watch = byCaller.get(key) ?? watchOf(node, caller)
+  // Reinserting the entry keeps the map in least-recently-used order.
   byCaller.delete(key)
   byCaller.set(key, watch)
   if (byCaller.size > WATCHES_MAX) byCaller.delete(byCaller.keys().next().value!)
-  return watch.verdicts()
+  const [groups, transactions] = await Promise.all([watch.groups.get(), watch.transactions.get()])
+  return { groups, transactions }
 }

@@ -1,7 +1,9 @@
+import { internalFactsPath } from '@gregor/admin/health'
 import { json, rights, type Route } from '@gregor/http'
 import { clusterVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import { chartsOf } from './charts.ts'
+import { internalFacts } from './facts.ts'
 import { overview } from './overview.ts'
 
 export const overviewRoutes = (local: LocalNode): readonly Route[] => [
@@ -11,6 +13,13 @@ export const overviewRoutes = (local: LocalNode): readonly Route[] => [
     doc: 'Lists what is wrong in the cluster, worst first, with the next step.',
     right: 'Describe on what is shown',
     handle: async (request) => json(await overview(request, local))
+  },
+  {
+    method: 'GET',
+    path: internalFactsPath,
+    doc: 'Returns the broker metrics, group lags and open transactions that `gregor doctor` checks.',
+    right: 'Describe on what is shown',
+    handle: async (request) => json(await internalFacts(request))
   },
   {
     method: 'GET',

@@ -1,70 +1,47 @@
-import { BrokerId } from '@gregor/base'
+import { type Check, conditions, evaluate, type Facts, needsAttention } from '@gregor/admin/health'
 import { type HttpRequest, type Part, rights } from '@gregor/http'
-import { type ClusterSurvey, surveyCluster } from '../brokers/survey.ts'
-import { healthOf, minIsrOf } from '../partition-health.ts'
 import { isInternal } from '../topics/internal.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { OverviewAnswer } from './answers.ts'
+import type { ClusterFinding, OverviewAnswer } from './answers.ts'
 import { trendsOf } from './charts.ts'
-import { checkBrokers } from './check-brokers.ts'
-import { checkDisks } from './check-disks.ts'
-import { checkPartitions } from './check-partitions.ts'
-import { checkQueues } from './check-queues.ts'
-import { checkQuorum } from './check-quorum.ts'
-import { checkTier } from './check-tier.ts'
-import { checkVitals } from './check-vitals.ts'
-import { checkClients } from './client-watch.ts'
-import { unknown, type Verdict } from './conditions.ts'
-import { ProblemList } from './problem-list.ts'
+import { factsFor } from './facts.ts'
 
-const problemList: Part<ProblemList> = { open: () => new ProblemList() }
+/** A finding that no poll has seen for this long may have ended in the meantime. */
+const FORGET_MS = 30_000
+const order = Object.keys(conditions)
 
-/** It answers whatever else is down: each check that needs another node gives up by itself. */
-export async function overview({ node, caller }: HttpRequest, local: LocalNode): Promise<OverviewAnswer> {
-  const [survey, ofClients] = await Promise.all([surveyCluster(node, local), checkClients(node, caller)])
-  const { image } = node.metadata
-  const topics = [...image.topics.values()].filter(({ name }) => caller.may(rights.topic.describe, name))
-  const partitions = topics.flatMap((topic) => topic.partitions)
-  const ofPartitions = checkPartitions(partitions, {
-    healthOf: healthOf(node),
-    minIsrOf: minIsrOf(node),
-    onsetOf: local.onsetOf,
-    isGone: (id) => image.brokers.get(BrokerId(id))?.fenced ?? true
-  })
-  const lacking = caller.lacks(rights.cluster.describe)
-  const vitals = lacking === undefined ? survey.vitals : []
-  const verdicts = [
-    survey.quorum.leader === null
-      ? unknown('Partitions', 'Their state may be out of date', ofPartitions.findings)
-      : ofPartitions,
-    ...checkCluster(survey, node.nodeId, lacking),
-    checkQueues(vitals, (group) => caller.may(rights.group.describe, group)),
-    checkTier(vitals, node.clock.wallMs(), (topic) => caller.may(rights.topic.describe, topic)),
-    ...ofClients
-  ]
+export type Sightings = Map<string, { readonly firstMs: number; readonly lastMs: number }>
+const sightings: Part<Sightings> = { open: () => new Map() }
+
+export async function overview(request: HttpRequest, local: LocalNode): Promise<OverviewAnswer> {
+  const { node, caller } = request
+  const facts = await factsFor(request, local)
+  const partitions = facts.partitions.value ?? []
+  const topics = new Set(partitions.map(({ topic }) => topic).filter((topic) => !isInternal(topic)))
   return {
-    problems: node.part(problemList).of(
-      verdicts.flatMap(({ findings }) => findings),
-      node.clock.wallMs()
-    ),
-    checks: verdicts.flatMap(({ check }) => check ?? []),
-    counts: {
-      brokers: image.brokers.size,
-      topics: topics.filter(({ name }) => !isInternal(name)).length,
-      partitions: partitions.length
-    },
-    trends: lacking === undefined ? trendsOf(node) : null
+    ...healthView(facts, node.part(sightings)),
+    counts: { brokers: facts.brokers.length, topics: topics.size, partitions: partitions.length },
+    trends: caller.may(rights.cluster.describe) ? trendsOf(node) : null
   }
 }
 
-function checkCluster(
-  { brokers, quorum, vitals }: ClusterSurvey,
-  nodeId: number,
-  lacking: string | undefined
-): Verdict[] {
-  const ofQuorum = checkQuorum(quorum, nodeId)
-  if (lacking === undefined) return [checkBrokers(brokers, vitals), ofQuorum, checkDisks(vitals), checkVitals(vitals)]
-  const why = `No right: ${lacking}`
-  // Everybody has to know when the page may be out of date.
-  return [unknown('Brokers', why), quorum.leader === null ? ofQuorum : unknown('Quorum', why), unknown('Disks', why)]
+/** Sorts the findings for the page, and records in `seen` when each one first appeared. */
+export function healthView(facts: Facts, seen: Sightings): Pick<OverviewAnswer, 'problems' | 'remarks' | 'checks'> {
+  const { nowMs } = facts
+  for (const [id, { lastMs }] of seen) if (nowMs - lastMs > FORGET_MS) seen.delete(id)
+  const firstSeenMs = (id: string): number => seen.get(id)?.firstMs ?? nowMs
+  const checks = evaluate(facts, firstSeenMs)
+  const findings = checks
+    .flatMap((check) => check.findings.filter(({ condition }) => condition !== 'not-checked'))
+    .map((finding): ClusterFinding => ({ ...finding, firstSeenMs: firstSeenMs(finding.id) }))
+    .sort((a, b) => order.indexOf(a.condition) - order.indexOf(b.condition))
+  for (const { id, firstSeenMs: firstMs } of findings) seen.set(id, { firstMs, lastMs: nowMs })
+  const remarks = findings.filter((finding) => !needsAttention(finding))
+  return { problems: findings.filter(needsAttention), remarks, checks: checks.flatMap(stateOf) }
+}
+
+function stateOf({ name, summary, findings }: Check): OverviewAnswer['checks'] {
+  const reason = findings.find(({ condition }) => condition === 'not-checked')?.detail
+  if (reason !== undefined) return [{ name, state: 'unknown', text: reason }]
+  return summary === null ? [] : [{ name, state: 'passed', text: summary }]
 }

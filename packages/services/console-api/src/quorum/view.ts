@@ -1,25 +1,20 @@
 import { addressText, BrokerId } from '@gregor/base'
 import type { QuorumState } from '@gregor/admin'
+import { isSilent } from '@gregor/admin/health'
 import { plural } from '@gregor/base/format'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumNode, QuorumView } from './answers.ts'
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
 
-const SILENT_MS = 5000
-/** The controller has found a fenced broker dead already. */
-const FENCED_SILENT_MS = 1000
-
 /** `state` is what the leader tells, if one does. */
 export function quorumView(image: Image, state: QuorumState | undefined): QuorumView {
   if (state === undefined) {
     return { leader: null, members: lastKnown(image), spare: 0, summary: 'This broker reaches no leader of the quorum' }
   }
-  const leaderNowMs = state.members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
   const members = state.members.map(({ id, directoryId, role, lag, lastFetchMs }): QuorumNode => {
     const known = image.quorumMembers.get(BrokerId(id))
-    const patienceMs = image.brokers.get(BrokerId(id))?.fenced === true ? FENCED_SILENT_MS : SILENT_MS
-    const following = leaderNowMs - (lastFetchMs ?? 0) > patienceMs ? 'silent' : 'following'
+    const following = isSilent(state, id, image.brokers.get(BrokerId(id))?.fenced === true) ? 'silent' : 'following'
     return {
       id,
       address: known === undefined ? null : addressText(known),

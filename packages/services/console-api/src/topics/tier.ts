@@ -1,9 +1,9 @@
 import { some } from '@gregor/admin/health'
+import { sentence } from '@gregor/base/format'
 import { type LeaderTier, type TierReports, tierSizes, tierTroubles, tierUrl, troubleText } from '@gregor/admin/tier'
 import { partitionText } from '@gregor/client'
 import { type HttpRequest, rights } from '@gregor/http'
 import { askHere } from '../ask-here.ts'
-import { sentence } from '../overview/words.ts'
 import type { TopicTier } from './answers.ts'
 import { topicOf } from './topic-of.ts'
 

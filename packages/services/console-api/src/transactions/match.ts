@@ -1,3 +1,4 @@
+import { thresholdOf } from '@gregor/admin/health'
 import { groupBy } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
 import type { ProducerState } from '@gregor/protocol/messages/describe-producers'
@@ -9,8 +10,7 @@ export interface OpenWrite extends TopicPartition, ProducerState {
   readonly endOffset: number
 }
 
-/** As in the alert GregorTransactionHangs. */
-const HANGS_AFTER_MS = 15 * 60_000
+const HANGS_AFTER_MS = thresholdOf('transaction-hangs') * 60_000
 
 /** Gives each coordinated transaction its writes. `unclaimed` are those that belong to none. */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {

@@ -1,6 +1,7 @@
+import type { History } from '@gregor/admin/health'
 import { type HttpNode, json, type Part, rights, type Route } from '@gregor/http'
 import { Recent } from './recent.ts'
-import type { History, LocalNode, Vitals } from './vitals.ts'
+import type { LocalNode, Vitals } from './vitals.ts'
 
 const path = '/console/api/vitals'
 const FRESH_MS = 2000

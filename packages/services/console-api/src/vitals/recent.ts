@@ -1,9 +1,6 @@
+import type { Fact } from '@gregor/admin/health'
 import { asError } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
-
-export type Outcome<Value> =
-  | { readonly value: Value; readonly failure?: undefined }
-  | { readonly value?: undefined; readonly failure: string }
 
 /** How long a page waits for a reading. After that it goes on without. */
 const PATIENCE_MS = 2500
@@ -15,7 +12,7 @@ export class Recent<Value> {
   readonly #node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly #freshMs: number
   readonly #read: () => Promise<Value>
-  #last: { readonly atMs: number; readonly outcome: Outcome<Value> } | undefined
+  #last: { readonly atMs: number; readonly outcome: Fact<Value> } | undefined
   /** Set while a reading runs. It resolves at its end, or at the end of the patience. */
   #waiting: Promise<void> | undefined
 
@@ -25,12 +22,12 @@ export class Recent<Value> {
     this.#read = read
   }
 
-  async get(): Promise<Outcome<Value>> {
+  async get(): Promise<Fact<Value>> {
     if (this.#within(this.#freshMs) === undefined) await (this.#waiting ??= this.#renew())
-    return this.#within(this.#freshMs + BRIDGES_MS) ?? { failure: 'no answer yet' }
+    return this.#within(this.#freshMs + BRIDGES_MS) ?? { failure: 'no response yet', isUnknown: true }
   }
 
-  #within(ageMs: number): Outcome<Value> | undefined {
+  #within(ageMs: number): Fact<Value> | undefined {
     const last = this.#last
     return last !== undefined && this.#node.clock.monotonicMs() - last.atMs < ageMs ? last.outcome : undefined
   }
@@ -38,7 +35,7 @@ export class Recent<Value> {
   #renew(): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.#node.scheduler.after(PATIENCE_MS, resolve)
-      const end = (outcome: Outcome<Value>): void => {
+      const end = (outcome: Fact<Value>): void => {
         this.#last = { atMs: this.#node.clock.monotonicMs(), outcome }
         this.#waiting = undefined
         timer.cancel()

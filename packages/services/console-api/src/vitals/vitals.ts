@@ -1,36 +1,7 @@
+import type { History } from '@gregor/admin/health'
 import type { PartitionImage } from '@gregor/metadata'
 import type { BrokerDir, BrokerMemoryUse } from '../brokers/answers.ts'
 import type { TierVitals } from './tier-vitals.ts'
-
-/** Series of amounts for each second. */
-export type RateName =
-  | 'bytesIn'
-  | 'bytesOut'
-  | 'recordsIn'
-  | 'replicationIn'
-  | 'busy'
-  | 'failedProduces'
-  | 'failedFetches'
-  | 'isrShrinks'
-  | 'elections'
-  | 'uncleanElections'
-  | 'damages'
-  | 'droppedLetters'
-  | 'flushes'
-  | 'slowFlushes'
-  | 'turns'
-  | 'lateTurns'
-
-export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
-
-/** `free:PATH` is the free room of a log dir. */
-export type SeriesName = RateName | LevelName | `free:${string}`
-
-/** The last hour of a broker, every 10 s, oldest first. */
-export interface History {
-  readonly timesMs: readonly number[]
-  readonly series: Readonly<Partial<Record<SeriesName, readonly (number | null)[]>>>
-}
 
 interface QueueStall {
   readonly group: string

@@ -31,6 +31,6 @@ test('a reading that hangs is bridged for a while, is not repeated, and holds no
   time.advance(2500)
   expect(await bridged).toEqual({ value: 'a' })
   time.advance(15_000)
-  expect(await recent.get()).toEqual({ failure: 'no answer yet' })
+  expect(await recent.get()).toEqual({ failure: 'no response yet', isUnknown: true })
   expect(readings).toHaveLength(2)
 })

@@ -1,4 +1,5 @@
-import type { ClusterCheck, OverviewAnswer } from '@gregor/console-api/answers'
+import { capitalized } from '@gregor/base/format'
+import type { OverviewAnswer } from '@gregor/console-api/answers'
 import {
   Ago,
   Command,
@@ -13,7 +14,7 @@ import {
   type Resource,
   type Tone
 } from '../../ui/index.ts'
-import { Problems } from './problems.tsx'
+import { Findings } from './problems.tsx'
 import { RunbookDialog } from './runbook-dialog.tsx'
 import { Trends } from './trends.tsx'
 
@@ -28,8 +29,14 @@ function Overview() {
           <>
             <div class="card health">
               <Verdict answer={answer} resource={resource} />
-              <Problems problems={answer.problems} />
+              <Findings label="Problems" findings={answer.problems} />
               <Checks checks={answer.checks} />
+              {answer.remarks.length > 0 && (
+                <details class="remarks">
+                  <summary>{plural(answer.remarks.length, 'remark')}</summary>
+                  <Findings label="Remarks" findings={answer.remarks} />
+                </details>
+              )}
             </div>
             {answer.trends && <Trends trends={answer.trends} />}
             {answer.trends && answer.counts.topics === 0 && <FirstSteps />}
@@ -71,24 +78,27 @@ function Verdict({ answer, resource }: { readonly answer: OverviewAnswer; readon
   )
 }
 
-const pageOfCheck: Readonly<Record<ClusterCheck['name'], string>> = {
-  Partitions: '#/topics',
-  Brokers: '#/brokers',
-  Quorum: '#/quorum',
-  Disks: '#/brokers',
-  Groups: '#/groups',
-  Transactions: '#/transactions'
+/** The main checks. Any other check is listed only if it is incomplete. */
+const pageOfCheck: Readonly<Record<string, string>> = {
+  partitions: '#/topics',
+  brokers: '#/brokers',
+  quorum: '#/quorum',
+  disks: '#/brokers',
+  groups: '#/groups',
+  transactions: '#/transactions'
 }
 
 function Checks({ checks }: Pick<OverviewAnswer, 'checks'>) {
+  const main = Object.keys(pageOfCheck).flatMap((name) => checks.filter((check) => check.name === name))
+  const others = checks.filter(({ state, text }) => state === 'unknown' && main.every((check) => check.text !== text))
   return (
     <ul class="checks" aria-label="Checks">
-      {checks.map(({ name, state, text }) => (
+      {[...main, ...others].map(({ name, state, text }) => (
         <li key={name} class={state === 'passed' ? 'ok' : 'neutral'}>
-          <a href={pageOfCheck[name]}>
+          <a href={pageOfCheck[name] ?? '#/brokers'}>
             <Icon name={state === 'passed' ? 'check' : 'neutral'} />
-            <strong>{state === 'passed' ? name : `${name}: not checked`}</strong>
-            <Sentence value={text} />
+            <strong>{capitalized(state === 'passed' ? name : `${name}: not checked`)}</strong>
+            <Sentence value={capitalized(text)} />
           </a>
         </li>
       ))}

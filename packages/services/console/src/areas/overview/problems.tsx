@@ -1,29 +1,27 @@
-import type { ClusterProblem, OverviewAnswer, ProblemSubject } from '@gregor/console-api/answers'
+import { capitalized, sentence } from '@gregor/base/format'
+import type { ClusterFinding } from '@gregor/console-api/answers'
 import { Badge, countText, Icon, path, Sentence, Text, Time } from '../../ui/index.ts'
 
-export function Problems({ problems }: Pick<OverviewAnswer, 'problems'>) {
-  if (problems.length === 0) return null
+export function Findings({
+  label,
+  findings
+}: {
+  readonly label: string
+  readonly findings: readonly ClusterFinding[]
+}) {
+  if (findings.length === 0) return null
   return (
-    <ol class="problems" aria-label="Problems">
-      {problems.map((problem) => (
-        <Problem key={problem.id} {...problem} />
+    <ol class="problems" aria-label={label}>
+      {findings.map((finding) => (
+        <Finding key={finding.id} finding={finding} />
       ))}
     </ol>
   )
 }
 
-function Problem({
-  severity,
-  title,
-  detail,
-  sinceMs,
-  isSinceKnown,
-  subjects,
-  moreSubjects,
-  nextStep,
-  runbook
-}: ClusterProblem) {
-  const tone = severity === 'critical' ? 'bad' : 'warn'
+function Finding({ finding }: { readonly finding: ClusterFinding }) {
+  const { severity, isPending, title, detail, sinceMs, firstSeenMs, subjects, moreSubjects, todo, runbook } = finding
+  const tone = isPending || severity === 'info' ? 'neutral' : severity === 'critical' ? 'bad' : 'warn'
   const links = subjects.map(linkOf)
   // A broker or a group alone is named in the title, and "Why" leads there.
   const listed = subjects[0]?.type === 'partition' || subjects[0]?.type === subjects[1]?.type ? links : links.slice(1)
@@ -33,19 +31,21 @@ function Problem({
       <div class="problem-text">
         <div class="row">
           <h3>
-            <Text value={title} />
+            <Text value={capitalized(title)} />
           </h3>
-          <Badge tone={tone}>{severity}</Badge>
+          <Badge tone={tone}>{isPending ? 'pending' : severity}</Badge>
           <small>
-            since <Time ms={sinceMs} />
-            {!isSinceKnown && ' or earlier'}
+            since <Time ms={sinceMs ?? firstSeenMs} />
+            {sinceMs === undefined && ' or earlier'}
           </small>
         </div>
-        <p class="muted">
-          <Sentence value={detail} />
-        </p>
+        {detail !== undefined && (
+          <p class="muted">
+            <Sentence value={sentence(detail)} />
+          </p>
+        )}
         <p>
-          <Sentence value={nextStep} />
+          <Sentence value={sentence(todo)} />
         </p>
         {listed.length > 0 && (
           <p class="row problem-subjects">
@@ -74,7 +74,7 @@ function Problem({
   )
 }
 
-function linkOf(subject: ProblemSubject): { href: string; words: string } {
+function linkOf(subject: ClusterFinding['subjects'][number]): { href: string; words: string } {
   switch (subject.type) {
     case 'partition': {
       const { topic, partition } = subject

@@ -1,0 +1,36 @@
+import type { Report, Session } from '@gregor/admin'
+import { type Check, checkHealth, type HealthFinding, needsAttention } from '@gregor/admin/health'
+import { count } from '@gregor/base/format'
+
+export async function doctor(session: Session): Promise<Report> {
+  const json = await checkHealth.run(session, {})
+  return { json, text: `cluster ${json.clusterId}\n${checksText(json.checks)}`, healthy: json.healthy }
+}
+
+function labelOf(finding: HealthFinding): string {
+  if (finding.level === 'problem') return 'PROBLEM'
+  if (finding.condition === 'not-checked') return 'unknown'
+  return needsAttention(finding) ? 'warning' : 'remark'
+}
+
+export function checksText(checks: readonly Check[]): string {
+  const lines = checks.flatMap(({ name, summary, findings }) =>
+    findings.length === 0
+      ? `ok       ${name}: ${summary}`
+      : findings.map((finding) => {
+          const label = labelOf(finding)
+          return `${label.padEnd(9)}${name}: ${finding.what}${label === 'unknown' ? '' : `\n         ${finding.todo}`}`
+        })
+  )
+  const labels = checks.flatMap(({ findings }) => findings.map(labelOf))
+  const totals = Object.entries({
+    PROBLEM: 'problem',
+    warning: 'warning',
+    unknown: 'incomplete check',
+    remark: 'remark'
+  })
+    .filter(([label]) => labels.includes(label))
+    .map(([label, noun]) => count(labels.filter((each) => each === label).length, noun))
+  const verdict = labels.every((label) => label === 'remark') ? 'Nothing is wrong' : 'No problems found'
+  return `${lines.join('\n')}\n${(labels.includes('PROBLEM') ? totals : [verdict, ...totals]).join(', ')}.`
+}

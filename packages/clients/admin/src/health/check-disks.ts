@@ -1,0 +1,50 @@
+import { roughly, sizeText } from '@gregor/base/format'
+import { brokerSubject, type CheckResult, type Observation } from './check.ts'
+import { unprobed, vitalsOf } from './check-brokers.ts'
+import { type ConditionId, thresholdOf } from './conditions.ts'
+import type { Facts } from './facts.ts'
+import { fullInMs } from './history.ts'
+
+const YEAR_MS = 365 * 86_400_000
+const freeSpace =
+  'lower retention.ms or retention.bytes of large topics, delete topics, move replicas, or enlarge the disk'
+
+function disksOf(facts: Facts) {
+  return facts.brokers.flatMap(({ id: broker, probe }) => {
+    const vitals = vitalsOf(facts, broker)
+    return (probe.value?.dirs ?? []).map((dir) => {
+      const { failure, isShort } = vitals?.dirs.find(({ path }) => path === dir.path) ?? {}
+      return { ...dir, broker, failure, isShort, leftMs: (vitals && fullInMs(vitals, dir.path)) ?? Infinity }
+    })
+  })
+}
+
+export function checkDisks(facts: Facts): CheckResult {
+  const disks = disksOf(facts)
+  const freeBytes = Math.min(...disks.map(({ usableBytes }) => usableBytes ?? Infinity))
+  const leftMs = Math.min(...disks.map((disk) => disk.leftMs))
+  return {
+    summary: `at least ${sizeText(freeBytes)} free${leftMs < YEAR_MS ? `, enough for ${roughly(leftMs)}` : ''}`,
+    observations: disks.map(worstOf),
+    unknown: unprobed(facts) ?? (freeBytes === Infinity ? 'no broker has reported free disk space' : undefined)
+  }
+}
+
+function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false {
+  const { broker, path, offline, failure, isShort, usableBytes, totalBytes, leftMs } = disk
+  const found = (condition: ConditionId, state: string, detail: string, todo = freeSpace): Observation => {
+    const title = `a log directory of broker ${broker} ${state}`
+    return { condition, key: `${broker} ${path}`, title, detail, todo, subjects: [brokerSubject(broker)] }
+  }
+  const replace = `check the disk and the log of broker ${broker}, then restart the broker`
+  if (offline) return found('log-dir-offline', 'is offline', `${path} failed${failure ? ` (${failure})` : ''}`, replace)
+  if (usableBytes === null) return false
+  const free = `${path} has ${sizeText(usableBytes)} free${totalBytes === null ? '' : ` of ${sizeText(totalBytes)}`}`
+  if (isShort) return found('disk-short', 'rejects records', `${free}, less than \`log.dir.reserved.bytes\``)
+  if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
+  if (usableBytes * 100 < thresholdOf('disk-nearly-full') * (totalBytes ?? 0))
+    return found('disk-nearly-full', 'is nearly full', free)
+  return (
+    leftMs < thresholdOf('disk-fills') * 3_600_000 && found('disk-fills', `will be full in ${roughly(leftMs)}`, free)
+  )
+}

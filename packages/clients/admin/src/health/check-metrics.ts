@@ -1,0 +1,106 @@
+import { plural } from '@gregor/base/format'
+import { brokerSubject, type CheckResult, named, notChecked, type Observation } from './check.ts'
+import { vitalsOf } from './check-brokers.ts'
+import { type ConditionId, thresholdOf } from './conditions.ts'
+import type { BrokerVitals, Facts } from './facts.ts'
+import { eventsOf, type RateName } from './history.ts'
+
+/** A value to compare with the threshold of a condition. */
+interface Measurement {
+  readonly count: number
+  readonly sinceMs?: number | undefined
+}
+
+const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`
+
+function ifExceeded(condition: ConditionId, { count, sinceMs }: Measurement, title: string, todo: string) {
+  return count > thresholdOf(condition) && { condition, title, todo, sinceMs }
+}
+
+/** Checks each broker's recent metrics, as the Prometheus alerts do. */
+export function checkMetrics(facts: Facts): CheckResult {
+  const vitals = facts.vitals.value
+  if (vitals === undefined) return notChecked(facts.vitals.failure)
+  const active = vitals.filter(({ isController }) => isController).map(({ id }) => id)
+  const [elections = { count: 0 }] = vitals
+    .map((own) => eventsOf(own, 'elections', 15))
+    .sort((a, b) => b.count - a.count)
+  const ofQuorum = [
+    ifExceeded(
+      'several-active-controllers',
+      { count: active.length },
+      `${named('node', active)} each act as the active controller`,
+      'check the network and the CPU load of these nodes'
+    ),
+    ifExceeded(
+      'controller-unstable',
+      elections,
+      `the controller changed ${elections.count} times in 15 minutes`,
+      'unless a rolling restart is in progress, check the network and the disks of the metadata log'
+    )
+  ].map((found): Observation | false => found && { ...found, subjects: [{ type: 'quorum' }] })
+  const ofBrokers = vitals.flatMap((own) =>
+    ofBroker(own).map((found) => found && { key: own.id, ...found, subjects: [brokerSubject(own.id)] })
+  )
+  const silent = facts.brokers
+    .filter(({ id, probe, fenced }) => probe.value && !fenced && !vitalsOf(facts, id))
+    .map(({ id }) => id)
+  const unknown =
+    silent.length === 0 ? undefined : `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
+  return { summary: 'load, latency and error rates are normal', observations: [...ofQuorum, ...ofBrokers], unknown }
+}
+
+function ofBroker(own: BrokerVitals): (Omit<Observation, 'subjects'> | false)[] {
+  const { memory, commitMs } = own
+  const broker = `broker ${own.id}`
+  const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
+  // A single burst is over before anyone can react, so only events of the last minute count.
+  const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
+  // Brokers count the samples above the threshold. If these exceed 1 %, the 99th percentile is above the threshold too.
+  const p99 = (slow: RateName, all: RateName): Measurement =>
+    events(slow, 5).count > events(all, 5).count / 100 ? ongoing(slow) : { count: 0 }
+  const shrinks = events('isrShrinks', 4).count > 0 ? events('isrShrinks', 10) : { count: 0 }
+  const dropped = events('droppedLetters', 15)
+  const busy = events('busy', 5).count / 300
+  const used = memory.limitBytes > 0 ? memory.residentBytes / memory.limitBytes : 0
+  // prettier-ignore
+  const rules: Parameters<typeof ifExceeded>[] = [
+    ['log-failed', { count: own.failedLogs }, `${broker} cannot use ${own.failedLogs} of its logs`,
+      'bring the other replicas back online, so that the broker can replicate from them'],
+    ['log-damaged', events('damages', 60), `${broker} found corrupt data on its disks`,
+      'the broker replicates the data again; if this recurs, replace the disk and test the memory'],
+    ['produce-fails', ongoing('failedProduces'),
+      `${broker} rejects ${plural(events('failedProduces', 1).count, 'batch', 'batches')} a minute`,
+      'follow the runbook to find the error that producers receive'],
+    ['fetch-fails', ongoing('failedFetches'), `${broker} cannot read a log that consumers are fetching`,
+      'stop this broker with SIGTERM, so that other replicas become leaders'],
+    ['flush-slow', p99('slowFlushes', 'flushes'), `flushes on ${broker} take more than ${thresholdOf('flush-slow')} s`,
+      'move other workloads off the disk, or use a faster disk'],
+    ['event-loop-delayed', p99('lateTurns', 'turns'),
+      `the event loop of ${broker} is delayed by more than ${thresholdOf('event-loop-delayed')} s`,
+      'give the broker a dedicated core, and check its memory'],
+    ['event-loop-busy', { count: busy }, `the event loop of ${broker} is ${percent(busy)} busy`,
+      'rebalance the leaders, add brokers, or raise `linger.ms` on producers'],
+    ['memory-high', { count: used }, `${broker} uses ${percent(used)} of its memory limit`,
+      "keep the container's limit 25 % above `gregor.memory.max.bytes`"],
+    ['isr-flapping', shrinks, `ISRs of partitions led by ${broker} shrank ${shrinks.count} times in 10 minutes`,
+      'check the disk, CPU and network of the follower that keeps dropping out'],
+    ['unclean-election', events('uncleanElections', 15), 'an out-of-sync replica became the leader of a partition',
+      "notify the topic's owners that acknowledged records may be lost; the controller's log names the topic"],
+    ['metadata-slow', { count: own.isController ? commitMs : 0 }, `metadata commits take ${Math.round(commitMs)} ms`,
+      'give the metadata log its own disk with `metadata.log.dir`'],
+    ['dead-letters-dropped', dropped, `${broker} has dropped ${plural(dropped.count, 'dead letter')}`,
+      "the broker's log names the share group and the config to set"]
+  ]
+  const lags = own.followerLags.map(([follower, count]) => {
+    const title = `broker ${follower} is ${plural(count, 'record')} behind ${broker}`
+    const found = ifExceeded(
+      'replica-lag',
+      { count },
+      title,
+      "if the lag does not shrink, check the follower's disk and network"
+    )
+    return found && { ...found, key: `${own.id} ${follower}` }
+  })
+  return [...rules.map((rule) => ifExceeded(...rule)), ...lags]
+}

@@ -1,0 +1,53 @@
+import type { TopicPartition } from '@gregor/client'
+import type { ConditionId } from './conditions.ts'
+
+/** A resource that causes a finding or is affected by it. */
+export type Subject =
+  | ({ readonly type: 'partition' } & TopicPartition)
+  | { readonly type: 'group'; readonly group: string }
+  | { readonly type: 'broker'; readonly broker: number }
+  | { readonly type: 'quorum' | 'transactions' }
+
+/** A condition that is true. Its texts start in lower case and have no final period. */
+export interface Observation {
+  readonly condition: ConditionId
+  /** Distinguishes observations of the same condition. */
+  readonly key?: string | number
+  readonly title: string
+  /** The cause or the effect. */
+  readonly detail?: string | undefined
+  readonly todo: string
+  readonly subjects: readonly Subject[]
+  readonly sinceMs?: number | undefined
+}
+
+export interface CheckResult {
+  /** Shown if there are no observations. */
+  readonly summary: string
+  readonly observations: readonly (Observation | false)[]
+  /** Why the check is incomplete. */
+  readonly unknown?: string | undefined
+}
+
+export const notChecked = (unknown: string): CheckResult => ({ summary: '', observations: [], unknown })
+
+export const brokerSubject = (broker: number): Subject => ({ type: 'broker', broker })
+export const partitionSubject = ({ topic, partition }: TopicPartition): Subject => ({
+  type: 'partition',
+  topic,
+  partition
+})
+
+/** `broker 2`, `brokers 1, 2`. */
+export const named = (noun: string, ids: readonly number[]): string =>
+  `${noun}${ids.length === 1 ? '' : 's'} ${ids.toSorted((a, b) => a - b).join(', ')}`
+
+/** `broker 2 is`, `brokers 1, 2 are`. */
+export const namedAre = (noun: string, ids: readonly number[]): string =>
+  `${named(noun, ids)} ${ids.length === 1 ? 'is' : 'are'}`
+
+/** Splits a message at its first colon. */
+export function splitAtColon(message: string): [string, string?] {
+  const at = message.indexOf(': ')
+  return at < 0 ? [message] : [message.slice(0, at), message.slice(at + 2)]
+}

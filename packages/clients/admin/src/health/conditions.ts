@@ -1,0 +1,102 @@
+export interface Condition {
+  readonly severity: 'critical' | 'warning' | 'info'
+  /** A problem makes `gregor doctor` exit with 1. Conditions based on load or on past events are remarks. */
+  readonly level: 'problem' | 'remark'
+  /** When the condition is true. `{}` stands for the threshold. */
+  readonly when: string
+  /** In the unit that `when` names. Zero if any occurrence is reported. */
+  readonly threshold: number
+  /** A finding is pending until it has lasted this long. */
+  readonly forMinutes: number
+  readonly hasAlert: boolean
+  /** A page in docs/runbooks. The runbook of a condition with an alert has the condition's id. */
+  readonly runbook?: string
+}
+
+const row =
+  (hasAlert: boolean, level: Condition['level']) =>
+  (severity: Condition['severity'], when: string, threshold = 0, forMinutes = 0): Condition => ({
+    severity,
+    level,
+    when,
+    threshold,
+    forMinutes,
+    hasAlert
+  })
+const [problem, remark] = [row(false, 'problem'), row(false, 'remark')]
+const [problemAlert, remarkAlert] = [row(true, 'problem'), row(true, 'remark')]
+const see = (runbook: string, condition: Condition): Condition => ({ ...condition, runbook })
+
+/**
+ * Everything that `gregor doctor` and the console can report, in the order in which the console lists it. A missing controller
+ * comes first, because all other facts may then be stale. Tests compare deploy/prometheus/alerts.yml with this table.
+ */
+export const conditions = {
+  'no-active-controller': problemAlert('critical', 'The metadata quorum has no reachable leader.'),
+  'offline-partitions': problemAlert('critical', 'A partition has no leader.'),
+  'leader-log-failed': see('log-failed', problem('critical', 'The leader of a partition cannot use its log.')),
+  'under-min-isr': problemAlert('critical', 'A partition has fewer in-sync replicas than `min.insync.replicas`.'),
+  'quorum-at-risk': see('broker-down', problem('critical', 'Voters are silent, and no further voter may fail.')),
+  'several-active-controllers': remarkAlert('critical', 'More than {} node acts as the controller.', 1, 1),
+  'mixed-clusters': problem('critical', 'Brokers report different cluster ids.'),
+  'log-dir-offline': problemAlert('critical', 'A log directory has failed.'),
+  'disk-short': problemAlert('critical', 'A log directory has less than `log.dir.reserved.bytes` free.'),
+  'broker-not-ready': problem('critical', 'A broker delays or rejects clients because it is low on a resource.'),
+  'unclean-election': remarkAlert('critical', 'An out-of-sync replica became leader in the last 15 minutes.'),
+  'fetch-fails': remarkAlert('critical', 'Fetch requests keep failing on a broker.', 0, 4),
+  'broker-down': problemAlert('critical', 'A broker does not respond.'),
+  'broker-fenced': problemAlert('critical', 'The controller has fenced a broker that may still be running.'),
+  'broker-unreachable': problem('critical', 'An unfenced broker does not respond at its advertised address.'),
+  'shared-address': problem('critical', 'Several brokers advertise the same address.'),
+  'voter-silent': see('broker-down', problem('warning', 'A voter has not fetched for more than {} seconds.', 5)),
+  'brokers-disagree': problem('warning', 'Brokers report different sets of live brokers.', 0, 0.5),
+  'bucket-fails': problemAlert('warning', 'Requests to the tiered storage bucket fail.', 0, 1 / 6),
+  'uploads-behind': problemAlert('warning', 'Uploads have been behind for more than {} seconds.', 1800),
+  'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),
+  'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
+  'dead-letters-dropped': remarkAlert('warning', 'A broker dropped dead letters in the last 15 minutes.'),
+  'queue-stalled': problemAlert('warning', 'A share partition cannot deliver new records.', 0, 1),
+  'group-behind': remark('warning', 'A group is at least {} seconds behind and is not catching up.', 60),
+  'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
+  'log-failed': remarkAlert('warning', 'A broker cannot use one of its logs.'),
+  'under-replicated': problemAlert('warning', 'A partition has a replica that is out of sync.'),
+  'move-blocked': problem('warning', 'The target broker of a reassignment is down.'),
+  'drain-stuck': problem('warning', 'A draining broker has replicas that cannot be moved.'),
+  'disk-low': see('disk-fills', problem('warning', 'A log directory has less than {} GiB free.', 1)),
+  'disk-nearly-full': see('disk-fills', problem('warning', 'A log directory has less than {} % free.', 5)),
+  'disk-fills': remarkAlert('warning', 'A log directory is predicted to be full in less than {} hours.', 6),
+  'log-damaged': remarkAlert('warning', 'A broker found corrupt data in the last hour.'),
+  'produce-fails': remarkAlert('warning', 'Produce requests keep failing on a broker.', 0, 4),
+  'memory-high': remarkAlert('warning', 'A broker uses more than {} times its memory limit.', 0.9),
+  'replica-lag': remarkAlert('warning', 'A follower is more than {} records behind.', 100_000, 1),
+  'isr-flapping': remarkAlert('warning', 'ISRs on one leader shrank more than {} times in 10 minutes.', 20, 5),
+  'controller-unstable': remarkAlert('warning', 'The controller changed more than {} times in 15 minutes.', 5),
+  'quorum-member-lags': problemAlert('warning', 'A node is more than {} metadata entries behind.', 1000),
+  'metadata-slow': remarkAlert('warning', 'Metadata commits take more than {} ms on average.', 500, 1),
+  'flush-slow': remarkAlert('warning', 'The 99th percentile of flush time exceeds {} seconds.', 0.5, 4),
+  'event-loop-busy': remarkAlert('warning', 'Event-loop utilization over 5 minutes exceeds {}.', 0.9),
+  'event-loop-delayed': remarkAlert('warning', 'The 99th percentile of event-loop delay exceeds {} seconds.', 0.25, 4),
+  'certificate-expires': problemAlert('warning', 'A certificate expires in less than {} days.', 14),
+  'clock-skew': problem('warning', 'The clocks of two brokers differ by more than {} seconds.', 2),
+  'preferred-leaders': remarkAlert('info', 'A fully replicated partition is not led by its preferred replica.'),
+  'open-node-port': remark('info', 'Client listeners are secured, but the listener between nodes is not.'),
+  'mixed-versions': remark('info', 'Brokers support different API versions.'),
+  'even-voters': remark('info', 'The quorum has an even number of voters.'),
+  'no-spare-replica': remark('info', 'A replicated partition needs all of its replicas for `acks=all`.'),
+  'single-replica': remark('info', 'A partition has only one replica.'),
+  'move-idle': remark('info', 'The target broker of a reassignment copied nothing during the check.'),
+  'broker-drained': remark('info', 'A broker is drained but still registered.'),
+  'queue-waits': remark('info', 'A share group is waiting for workers, acknowledgements or a transaction.'),
+  'not-checked': remark('info', 'The facts for a check could not be collected.')
+}
+
+export type ConditionId = keyof typeof conditions
+
+export const thresholdOf = (id: ConditionId): number => conditions[id].threshold
+
+export const runbookOf = (id: ConditionId): string | null =>
+  conditions[id].hasAlert ? id : (conditions[id].runbook ?? null)
+
+/** The alert for `disk-short` is `GregorDiskShort`. */
+export const alertOf = (id: ConditionId): string | null =>
+  conditions[id].hasAlert ? `Gregor-${id}`.replaceAll(/-(.)/g, (_, first: string) => first.toUpperCase()) : null

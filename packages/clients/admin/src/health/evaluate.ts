@@ -1,0 +1,90 @@
+import { partitionText } from '@gregor/client'
+import type { Infer } from '../schema.ts'
+import type { CheckResult, Observation } from './check.ts'
+import {
+  checkAgreement,
+  checkCertificates,
+  checkClocks,
+  checkReach,
+  checkReadiness,
+  checkSecurity
+} from './check-brokers.ts'
+import { checkGroups, checkTransactions } from './check-clients.ts'
+import { checkDisks } from './check-disks.ts'
+import { checkMetrics } from './check-metrics.ts'
+import { checkMoves } from './check-moves.ts'
+import { checkPartitions } from './check-partitions.ts'
+import { checkQueues } from './check-queues.ts'
+import { checkQuorum } from './check-quorum.ts'
+import { checkTier } from './check-tier.ts'
+import { conditions, runbookOf } from './conditions.ts'
+import type { Facts } from './facts.ts'
+import { some } from './finding.ts'
+import type { checkSchema } from './result.ts'
+
+export type Check = Infer<typeof checkSchema>
+export type HealthFinding = Check['findings'][number]
+
+const SUBJECTS_MAX = 4
+
+/** The names are part of the `--json` output. A check returns undefined if it does not apply to the cluster. */
+const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>> = {
+  brokers: checkReach,
+  agreement: checkAgreement,
+  clocks: checkClocks,
+  quorum: checkQuorum,
+  partitions: checkPartitions,
+  moves: checkMoves,
+  disks: checkDisks,
+  readiness: checkReadiness,
+  queues: checkQueues,
+  bucket: checkTier,
+  certificates: checkCertificates,
+  security: checkSecurity,
+  metrics: checkMetrics,
+  groups: checkGroups,
+  transactions: checkTransactions
+}
+
+/** Scripts wait for exit code 0 before they stop the next broker, so it is a problem if one of these checks is incomplete. */
+const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
+
+/** Derives all findings from the facts. A caller that polls passes `firstSeenMs`, for findings whose start is unknown. */
+export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
+  const toFinding = ({ condition, key, title, detail, todo, subjects, sinceMs }: Observation): HealthFinding => {
+    const { level, severity, forMinutes } = conditions[condition]
+    const id = key === undefined ? condition : `${condition} ${key}`
+    const names = subjects.flatMap((subject) => (subject.type === 'partition' ? partitionText(subject) : []))
+    const what = `${title}${names.length > 0 ? ` (${some(names)})` : ''}${detail === undefined ? '' : `: ${detail}`}`
+    const isPending = forMinutes > 0 && facts.nowMs - (sinceMs ?? firstSeenMs(id)) < forMinutes * 60_000
+    const listed = {
+      subjects: subjects.slice(0, SUBJECTS_MAX),
+      moreSubjects: Math.max(0, subjects.length - SUBJECTS_MAX)
+    }
+    const runbook = runbookOf(condition)
+    return { level, what, todo, id, condition, severity, isPending, title, detail, sinceMs, runbook, ...listed }
+  }
+  return Object.entries(checks).flatMap(([name, check]) => {
+    const result = check(facts)
+    if (result === undefined) return []
+    const findings = result.observations.filter((found) => found !== false).map(toFinding)
+    if (result.unknown !== undefined) {
+      const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
+      const unknown = toFinding({
+        condition: 'not-checked',
+        key: name,
+        title: 'not checked',
+        detail: result.unknown,
+        todo,
+        subjects: []
+      })
+      findings.push(requiredChecks.has(name) ? { ...unknown, level: 'problem' } : unknown)
+    }
+    return { name, summary: findings.every(isAdvice) ? result.summary : null, findings }
+  })
+}
+
+/** True if a finding should be acted on now. */
+export const needsAttention = ({ severity, isPending }: HealthFinding): boolean => severity !== 'info' && !isPending
+
+const isAdvice = ({ severity, condition }: HealthFinding): boolean => severity === 'info' && condition !== 'not-checked'

@@ -1,0 +1,116 @@
+import type { TopicPartition } from '@gregor/client'
+import type { DrainStatus } from '../brokers/drain-status.ts'
+import type { KnownBroker } from '../brokers/known.ts'
+import type { LogDir } from '../log-dirs.ts'
+import type { MoveProgress } from '../moves/copies.ts'
+import type { QuorumState } from '../quorum-state.ts'
+import type { TierReports } from '../tier/tier-reports.ts'
+import type { TierTrouble } from '../tier/troubles.ts'
+import type { QueueFacts } from '../why/queue-facts.ts'
+import type { RecentHistory } from './history.ts'
+
+/** A value, or why it is missing. `isUnknown` means that the failure says nothing about the cluster, as with a missing permission. */
+export type Fact<Value> =
+  | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
+  | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
+
+/** The input of `evaluate`. */
+export interface Facts extends InternalFacts {
+  readonly nowMs: number
+  readonly brokers: readonly BrokerFacts[]
+  readonly quorum: Fact<QuorumState>
+  readonly partitions: Fact<readonly PartitionFacts[]>
+  /** The partitions whose leader cannot use its log, as `topic-partition`. */
+  readonly failedLogs: Fact<ReadonlySet<string>>
+  readonly moves: Fact<{ readonly moves: readonly MoveProgress[]; readonly drains: readonly DrainStatus[] }>
+  readonly queues: Fact<Listing<QueueFacts>>
+  /** Undefined if the cluster has no tiered storage. */
+  readonly tier: TierFacts | undefined
+}
+
+/** Facts that no Kafka request returns. Commands of other versions read them over HTTP, so fields may be added but not changed. */
+export interface InternalFacts {
+  readonly vitals: Fact<readonly BrokerVitals[]>
+  readonly groups: Fact<Listing<GroupFacts>>
+  /** Oldest first. */
+  readonly transactions: Fact<Listing<TransactionFacts>>
+}
+
+/** `missing` has the reasons why the list may be incomplete. */
+export interface Listing<Item> {
+  readonly items: readonly Item[]
+  readonly missing: readonly string[]
+}
+
+export interface BrokerFacts extends KnownBroker {
+  readonly fencedMs?: number | undefined
+  readonly probe: Fact<BrokerProbe>
+  /** From the broker's own admin port. Checks use the vitals for whatever is missing here. */
+  readonly status?: Partial<BrokerStatus>
+}
+
+/** What a broker reports on its Kafka port. */
+export interface BrokerProbe {
+  readonly clusterId: string
+  readonly liveBrokers: readonly number[]
+  /** The supported API versions, as text to compare. */
+  readonly apis: string
+  readonly dirs: readonly Pick<LogDir, 'path' | 'offline' | 'usableBytes' | 'totalBytes'>[]
+  readonly hasOpenNodePort: boolean
+  readonly isTiered: boolean
+}
+
+export interface BrokerStatus {
+  /** The offset from the clock of the process that asked, and the measurement error. */
+  readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
+  /** Why clients are delayed or rejected, each as `cause: advice`. */
+  readonly shortages: readonly string[]
+  readonly certificateDays: readonly (readonly [listener: string, days: number])[]
+}
+
+export interface BrokerVitals extends BrokerStatus, RecentHistory {
+  readonly id: number
+  readonly isController: boolean
+  readonly dirs: readonly { readonly path: string; readonly failure: string | null; readonly isShort: boolean }[]
+  readonly memory: { readonly residentBytes: number; readonly limitBytes: number }
+  readonly failedLogs: number
+  /** The average time to commit a metadata change. */
+  readonly commitMs: number
+  readonly followerLags: readonly (readonly [follower: string, records: number])[]
+}
+
+export interface PartitionFacts extends TopicPartition {
+  readonly leader: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  /** The number of replicas that should be in sync. Replicas that a reassignment adds are not counted. */
+  readonly required: number
+  readonly minIsr: number
+  /** When the partition stopped being fully replicated, and when it last lost a replica or its leader. */
+  readonly onset?: { readonly lackingMs?: number; readonly worseMs?: number } | undefined
+}
+
+export interface TierFacts extends Pick<TierReports, 'withoutBucket' | 'missing'> {
+  /** `places` may list only the first of the affected `partitions`. */
+  readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
+  readonly size?: { readonly bytes: number; readonly partitions: number }
+}
+
+export interface GroupFacts {
+  readonly id: string
+  readonly state: string
+  readonly lag: number | null
+  readonly lagSeconds: number | null
+  readonly worst: TopicPartition | null
+  /** The recent change of the lag, in records. */
+  readonly growth: number
+  /** Describes the last member that left the group. */
+  readonly lastLoss?: string | undefined
+}
+
+export interface TransactionFacts {
+  readonly startMs: number
+  readonly hanging: boolean
+  /** The partitions whose last stable offset the transaction holds back. */
+  readonly holds: readonly TopicPartition[]
+}

@@ -1,0 +1,71 @@
+/** Series that hold a rate per second. Brokers of different versions exchange these names. */
+export type RateName =
+  | 'bytesIn'
+  | 'bytesOut'
+  | 'recordsIn'
+  | 'replicationIn'
+  | 'busy'
+  | 'failedProduces'
+  | 'failedFetches'
+  | 'isrShrinks'
+  | 'elections'
+  | 'uncleanElections'
+  | 'damages'
+  | 'droppedLetters'
+  | 'flushes'
+  | 'slowFlushes'
+  | 'turns'
+  | 'lateTurns'
+
+export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
+
+/** `free:PATH` is the free space of a log directory. */
+export type SeriesName = RateName | LevelName | `free:${string}`
+
+/** A broker's samples of the last hour, oldest first. */
+export interface History {
+  readonly timesMs: readonly number[]
+  readonly series: Readonly<Partial<Record<SeriesName, readonly (number | null)[]>>>
+}
+
+export interface RecentHistory {
+  /** The broker's time when it reported the history. */
+  readonly clockMs: number
+  readonly history: History
+}
+
+export const SAMPLE_INTERVAL_MS = 10_000
+/** A forecast based on a shorter period would react to every burst. */
+const FORECAST_PERIOD_MIN_MS = 1_800_000
+
+export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
+
+function samplesOf({ history, clockMs }: RecentHistory, name: SeriesName, minutes: number) {
+  return history.timesMs.flatMap((atMs, index) => {
+    const value = history.series[name]?.[index] ?? null
+    return value === null || atMs <= clockMs - minutes * 60_000 ? [] : [{ atMs, value }]
+  })
+}
+
+/** Counts the events of the last `minutes`, and returns the time of the first. */
+export function eventsOf(
+  past: RecentHistory,
+  name: RateName,
+  minutes: number
+): { count: number; sinceMs: number | undefined } {
+  const samples = samplesOf(past, name, minutes).filter(({ value }) => value > 0)
+  const count = Math.round((sum(samples.map(({ value }) => value)) * SAMPLE_INTERVAL_MS) / 1000)
+  return { count, sinceMs: samples[0]?.atMs }
+}
+
+/** Predicts by linear regression when a log directory will be full. Null if it is not filling up or there are too few samples. */
+export function fullInMs(past: RecentHistory, dir: string): number | null {
+  const samples = samplesOf(past, `free:${dir}`, 60)
+  if (samples.length * SAMPLE_INTERVAL_MS < FORECAST_PERIOD_MIN_MS) return null
+  const meanMs = sum(samples.map(({ atMs }) => atMs)) / samples.length
+  const free = samples.at(-1)!.value
+  const slope =
+    sum(samples.map(({ atMs, value }) => (atMs - meanMs) * (value - free))) /
+    sum(samples.map(({ atMs }) => (atMs - meanMs) ** 2))
+  return slope < 0 ? free / -slope : null
+}

@@ -1,0 +1,48 @@
+import * as s from '../schema.ts'
+
+const subject = s.union([
+  s.object({ type: s.oneOf(['partition']), topic: s.string(), partition: s.integer() }),
+  s.object({ type: s.oneOf(['group']), group: s.string() }),
+  s.object({ type: s.oneOf(['broker']), broker: s.integer() }),
+  s.object({ type: s.oneOf(['quorum', 'transactions']) })
+])
+
+const finding = s.object({
+  level: s.oneOf(['problem', 'remark'], 'Only a problem makes the cluster unhealthy.'),
+  what: s.string('The title, the affected partitions and the detail in one line.'),
+  todo: s.string('The next step.'),
+  id: s.string('Stays the same while the finding lasts.'),
+  condition: s.string('A row of the table of health conditions.'),
+  severity: s.oneOf(['critical', 'warning', 'info']),
+  isPending: s.boolean('True if the condition is not known to have lasted for its minimum duration.'),
+  title: s.string(),
+  detail: s.optional(s.string()),
+  sinceMs: s.optional(s.number('When the condition began, if that is known.')),
+  runbook: s.nullable(s.string('The name of a page in docs/runbooks.')),
+  subjects: s.array(subject, 'The first affected resources.'),
+  moreSubjects: s.integer('The number of further affected resources.')
+})
+
+export const checkSchema = s.object({
+  name: s.string(),
+  summary: s.nullable(s.string('What the check verified. Null if it did not pass or is incomplete.')),
+  findings: s.array(finding)
+})
+
+const broker = s.object({
+  id: s.integer(),
+  host: s.string(),
+  port: s.integer(),
+  rack: s.nullable(s.string()),
+  fenced: s.boolean(),
+  reachable: s.boolean(),
+  clockAheadMs: s.nullable(s.number('The offset from the clock of the process that ran the check.')),
+  clockUncertainMs: s.nullable(s.number())
+})
+
+export const healthSchema = s.object({
+  clusterId: s.string(),
+  healthy: s.boolean('False if any finding is a problem.'),
+  checks: s.array(checkSchema),
+  brokers: s.array(broker)
+})

@@ -1,0 +1,9 @@
+import { expect, test } from '@jest/globals'
+import { LagTrend } from '../../src/overview/client-watch.ts'
+
+test.each([[1500, 500], [1000, 0], [900, -100]])('a lag that changes from 1000 to %i has a growth of %i', (lag, growth) => {
+  const group = { id: 'billing', state: 'Stable', lag: 1000, lagSeconds: 240, worst: null }
+  const trend = new LagTrend()
+  trend.add([group], 0)
+  expect(trend.add([{ ...group, lag }], 30_000)).toMatchObject([{ growth }])
+})

@@ -1,0 +1,95 @@
+// `gregor doctor`, `/admin/v1/health` and the console's overview must report the same findings for a real cluster.
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import type { Check, HealthFinding } from '@gregor/admin/health'
+import type { OverviewAnswer } from '@gregor/console-api/answers'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { run, runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
+
+const bin = join(repository, 'node_modules/.bin/gregor')
+let cluster: TestCluster
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: { 'gregor.balance.enable': 'false', 'offsets.topic.num.partitions': '3', 'share.coordinator.state.topic.num.partitions': '3' } })
+})
+afterAll(() => cluster.dispose())
+
+const bootstrap = (): string[] => ['-b', `127.0.0.1:${cluster.layout.brokers[0]!.kafkaPort}`]
+const gregor = (line: string) => runOk(bin, [...line.split(' '), ...bootstrap()])
+
+async function get<Body>(path: string): Promise<Body> {
+  const response = await fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}${path}`)
+  expect(response.status).toBe(200)
+  return (await response.json()) as Body
+}
+
+/** Leaves out the detail, because a connection error names the transport that was used. */
+const comparable = (findings: readonly HealthFinding[]) =>
+  findings
+    .filter(({ condition }) => condition !== 'not-checked')
+    .map(({ id, level, severity, title, todo, runbook }) => ({ id, level, severity, title, todo, runbook }))
+    .sort((a, b) => a.id.localeCompare(b.id))
+
+const findingsOf = ({ checks }: { readonly checks: readonly Check[] }) => checks.flatMap(({ findings }) => findings)
+
+/** Waits until doctor reports exactly the given problems and the console agrees with it. Returns doctor's checks. */
+async function expectAgreement(problems: readonly string[]): Promise<readonly Check[]> {
+  let lastError: unknown
+  const compare = async () => {
+    const { code, stdout } = await run(bin, ['doctor', '--json', ...bootstrap()], { timeoutMs: 60_000 })
+    const overview = await get<OverviewAnswer>('/console/api/overview')
+    const report = JSON.parse(stdout) as { checks: Check[] }
+    const found = comparable(findingsOf(report))
+    expect(found.filter(({ level }) => level === 'problem').map(({ id }) => id)).toEqual(problems.toSorted())
+    expect(comparable([...overview.problems, ...overview.remarks])).toEqual(found)
+    expect(code).toBe(problems.length === 0 ? 0 : 1)
+    return report.checks
+  }
+  return until('doctor and the console agree', () => compare().catch((error: unknown) => void (lastError = error)), 60_000).catch((timeout: unknown) => {
+    throw lastError ?? timeout
+  })
+}
+
+const incomplete = (checks: readonly Check[]): string[] =>
+  checks.filter(({ findings }) => findings.some(({ condition }) => condition === 'not-checked')).map(({ name }) => name)
+
+test('a healthy cluster passes every check in doctor, the admin API and the console', async () => {
+  await gregor('topics create orders --partitions 3 --replication-factor 3 -c min.insync.replicas=2')
+  await expectAgreement([])
+  await until('the admin API has completed every check', async () => {
+    const { healthy, checks } = await get<{ healthy: boolean; checks: Check[] }>('/admin/v1/health')
+    return healthy && incomplete(checks).length === 0
+  })
+  await until('doctor has completed every check', async () => incomplete(await expectAgreement([])).length === 0)
+})
+
+test('both remark on partitions without a spare replica', async () => {
+  await gregor('topics create single --partitions 3 --replication-factor 1')
+  await gregor('topics create strict --partitions 1 --replication-factor 3 -c min.insync.replicas=3')
+  const ids = findingsOf({ checks: await expectAgreement([]) }).map(({ id }) => id)
+  expect(ids).toEqual(expect.arrayContaining(['single-replica', 'no-spare-replica']))
+})
+
+test('both report a queue whose dead-letter topic was deleted', async () => {
+  await gregor('queue setup jobs')
+  await gregor('topics delete dlq.jobs')
+  await expectAgreement(['dead-letters-misconfigured jobs 0'])
+  await gregor('groups delete jobs')
+}, 120_000)
+
+test('both report a dead broker and its effects, and recover when it returns', async () => {
+  await killBroker(cluster, 3)
+  await expectAgreement(['broker-down 3', 'offline-partitions', 'quorum-at-risk', 'under-min-isr', 'under-replicated'])
+  await cluster.start(3)
+  await expectAgreement([])
+}, 180_000)
+
+test('both report the loss of the quorum, and do not trust the state of the partitions', async () => {
+  await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
+  const checks = await expectAgreement(['broker-down 2', 'broker-down 3', 'no-active-controller'])
+  expect(incomplete(checks)).toContain('partitions')
+  // A graceful shutdown would wait for a controller.
+  await killBroker(cluster, 1)
+}, 180_000)

@@ -1,0 +1,45 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@jest/globals'
+import { alertOf, type ConditionId, conditions, runbookOf } from '@gregor/admin/health'
+import { repository } from '../support/sources.ts'
+
+const ids = Object.keys(conditions) as ConditionId[]
+
+/** Most rules end with their threshold. These have it elsewhere. */
+const thresholdPatterns: Readonly<Record<string, RegExp>> = {
+  GregorDiskFills: /, (\d+) \* 3600\) < 0$/m,
+  GregorTransactionHangs: /for: (\d+)m$/m
+}
+
+const rules = readFileSync(join(repository, 'deploy/prometheus/alerts.yml'), 'utf8')
+  .split(/^ +- alert: /m)
+  .slice(1)
+  .map((text) => {
+    const name = /^\w+/.exec(text)![0]
+    return {
+      name,
+      threshold: Number((thresholdPatterns[name] ?? / (?:[<>]|==) ([\d.]+)$/m).exec(text)?.[1]),
+      severity: /severity: (\w+)/.exec(text)?.[1],
+      runbook: /runbook_url: docs\/runbooks\/([\w-]+)\.md$/m.exec(text)?.[1]
+    }
+  })
+
+test('the alert rules and the health conditions have the same names, thresholds, severities and runbooks', () => {
+  const expected = ids.flatMap((id) => {
+    const name = alertOf(id)
+    const { threshold, severity } = conditions[id]
+    return name === null ? [] : { name, threshold, severity, runbook: runbookOf(id) }
+  })
+  const byName = (a: { name: string }, b: { name: string }): number => a.name.localeCompare(b.name)
+  expect(rules.toSorted(byName)).toEqual(expected.toSorted(byName))
+})
+
+test('every runbook that a condition names exists', () => {
+  const runbooks = ids.flatMap((id) => runbookOf(id) ?? [])
+  expect(runbooks.filter((name) => !existsSync(join(repository, 'docs/runbooks', `${name}.md`)))).toEqual([])
+})
+
+test('the description of a condition shows its threshold if it has one', () => {
+  expect(ids.filter((id) => conditions[id].when.includes('{}') !== conditions[id].threshold > 0)).toEqual([])
+})
