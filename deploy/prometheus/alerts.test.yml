@@ -1,9 +1,9 @@
-# What the alerts must do, for `promtool test rules`.
+# Unit tests for the alerts. Run them with `promtool test rules`.
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: a broker that is down for less than a restart takes raises no alert
+  - name: a quick broker restart raises no alert, but a longer outage does
     interval: 15s
     input_series:
       - series: 'up{job="gregor", instance="a:9644"}'
@@ -18,11 +18,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: gregor, instance: 'a:9644' }
             exp_annotations:
-              summary: 'Broker a:9644 does not answer'
-              description: 'The process has ended, is frozen or cannot be reached. Other brokers lead its partitions, with one replica less.'
+              summary: 'Broker a:9644 does not respond'
+              description: 'The process has exited, is frozen or is unreachable. Other brokers take over its partitions, with one replica fewer.'
               runbook_url: docs/runbooks/broker-down.md
 
-  - name: offline partitions count once, although every node reports them
+  - name: offline partitions are counted once, although every node reports them
     interval: 15s
     input_series:
       - series: 'kafka_controller_kafkacontroller_offlinepartitionscount{job="gregor", instance="a:9644"}'
@@ -36,10 +36,10 @@ tests:
           - exp_labels: { severity: critical, job: gregor }
             exp_annotations:
               summary: '3 partitions have no leader'
-              description: 'They can be neither written nor read until an in-sync or eligible replica returns.'
+              description: 'Clients cannot produce to or consume from these partitions until an in-sync or eligible replica returns.'
               runbook_url: docs/runbooks/offline-partitions.md
 
-  - name: a change of the controller raises no alert, a long absence does
+  - name: a controller failover raises no alert, but a long time without a controller does
     interval: 5s
     input_series:
       - series: 'kafka_controller_kafkacontroller_activecontrollercount{job="gregor", instance="a:9644"}'
@@ -72,10 +72,10 @@ tests:
           - exp_labels: { severity: warning, job: gregor, instance: 'a:9644', dir: /data }
             exp_annotations:
               summary: '/data of a:9644 will be full within six hours'
-              description: 'Estimated from the last hour.'
+              description: 'The estimate is based on the last hour.'
               runbook_url: docs/runbooks/disk-fills.md
 
-  - name: one unclean election is enough
+  - name: a single unclean election raises an alert
     interval: 15s
     input_series:
       - series: 'kafka_controller_controllerstats_uncleanleaderelections_total{job="gregor", instance="a:9644"}'
@@ -88,11 +88,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: gregor }
             exp_annotations:
-              summary: 'A replica that was not in sync became leader of a partition'
+              summary: 'An out-of-sync replica became the leader of a partition'
               description: 'Acknowledged records may be lost.'
               runbook_url: docs/runbooks/unclean-election.md
 
-  - name: a transaction may stay open for a while
+  - name: a transaction raises an alert only after it has been open for 15 minutes
     interval: 1m
     input_series:
       - series: 'kafka_cluster_partition_laststableoffsetlag{job="gregor", instance="a:9644", topic="t", partition="0"}'
@@ -105,11 +105,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: gregor, topic: t, partition: '0' }
             exp_annotations:
-              summary: 'An open transaction holds back t-0'
-              description: 'Consumers with read_committed have received no newer records for 15 minutes.'
+              summary: 'An open transaction blocks t-0'
+              description: 'Consumers with read_committed have received no new records for 15 minutes.'
               runbook_url: docs/runbooks/transaction-hangs.md
 
-  - name: workers that hold all their locks are no stall, a full window is
+  - name: reaching the lock limit raises no alert, but reaching the limit of waiting records does
     interval: 1m
     input_series:
       - series: 'gregor_share_stalled_partitions{job="gregor", instance="a:9644", group="mail", topic="jobs", reason="locks"}'
@@ -125,10 +125,10 @@ tests:
           - exp_labels: { severity: warning, job: gregor, group: mail, topic: jobs, reason: waiting-records }
             exp_annotations:
               summary: 'Share group mail gets no new records from 2 partitions of jobs'
-              description: 'The reason is "waiting-records". More workers do not help.'
+              description: 'The reason is "waiting-records". Adding workers will not help.'
               runbook_url: docs/runbooks/queue-stalled.md
 
-  - name: a bucket that fails for a moment raises no alert, one that goes on does with its cause
+  - name: a brief bucket failure raises no alert, but a lasting failure raises one that names the cause
     interval: 1m
     input_series:
       - series: 'gregor_tier_failure_causes{job="gregor", instance="a:9644", cause="unavailable"}'
@@ -144,7 +144,7 @@ tests:
           - exp_labels: { severity: warning, job: gregor, cause: forbidden }
             exp_annotations:
               summary: 'Tiered storage fails for 2 partitions: forbidden'
-              description: 'Disks fill while uploads fail, and consumers of old records wait. gregor doctor shows the answer of the bucket.'
+              description: 'Local disks fill up while uploads fail, and consumers of old records are blocked. Run gregor doctor to see the error from the bucket.'
               runbook_url: docs/runbooks/bucket-fails.md
       - eval_time: 29m
         alertname: GregorUploadsBehind
@@ -154,10 +154,10 @@ tests:
           - exp_labels: { severity: warning, job: gregor, topic: orders }
             exp_annotations:
               summary: 'Uploads of orders have been behind for 34m 0s'
-              description: 'Brokers keep what the bucket lacks, so their disks fill.'
+              description: 'Brokers keep each segment until it is uploaded, so their disks are filling up.'
               runbook_url: docs/runbooks/uploads-behind.md
 
-  - name: dead letters that are written raise no alert, one that is dropped does
+  - name: written dead letters raise no alert, but a dropped dead letter does
     interval: 1m
     input_series:
       - series: 'gregor_share_dead_letters_total{job="gregor", instance="a:9644", group="mail", topic="jobs", outcome="written"}'
@@ -172,6 +172,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: gregor, group: mail, topic: jobs }
             exp_annotations:
-              summary: 'Share group mail drops the dead letters of jobs'
-              description: 'Its dead-letter topic does not take them. The log of the broker says what to set.'
+              summary: 'Share group mail is dropping the dead letters of jobs'
+              description: 'The dead-letter topic does not accept the records. The broker log names the config to set.'
               runbook_url: docs/runbooks/dead-letters-dropped.md

@@ -1,5 +1,6 @@
-# Alerts on the metrics of Gregor (docs/reference/metrics.md). Each links to its runbook (docs/runbooks).
-# Each compares one expression with a number: a test evaluates the expression alone.
+# Alerts on Gregor's metrics (docs/reference/metrics.md). Each alert links to its runbook (docs/runbooks).
+# Names, thresholds and severities match docs/reference/health.md. Each rule ends with a comparison to a number,
+# because the tests also evaluate the expression without it.
 groups:
   - name: availability
     rules:
@@ -8,8 +9,8 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'Broker {{ $labels.instance }} does not answer'
-          description: 'The process has ended, is frozen or cannot be reached. Other brokers lead its partitions, with one replica less.'
+          summary: 'Broker {{ $labels.instance }} does not respond'
+          description: 'The process has exited, is frozen or is unreachable. Other brokers take over its partitions, with one replica fewer.'
           runbook_url: docs/runbooks/broker-down.md
 
       - alert: GregorBrokerFenced
@@ -18,7 +19,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} registered brokers are fenced'
-          description: 'They send no heartbeats or have not caught up with the metadata. They lead no partitions.'
+          description: 'These brokers send no heartbeats or have not caught up with the metadata, so they lead no partitions.'
           runbook_url: docs/runbooks/broker-fenced.md
 
       - alert: GregorNoActiveController
@@ -45,7 +46,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} partitions have no leader'
-          description: 'They can be neither written nor read until an in-sync or eligible replica returns.'
+          description: 'Clients cannot produce to or consume from these partitions until an in-sync or eligible replica returns.'
           runbook_url: docs/runbooks/offline-partitions.md
 
       - alert: GregorUnderMinIsr
@@ -53,8 +54,8 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} partitions refuse writes with acks=all'
-          description: 'They have fewer in-sync replicas than min.insync.replicas.'
+          summary: '{{ $value }} partitions reject writes with acks=all'
+          description: 'These partitions have fewer in-sync replicas than min.insync.replicas.'
           runbook_url: docs/runbooks/under-min-isr.md
 
   - name: replication
@@ -64,8 +65,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} partitions lack an in-sync replica'
-          description: 'They work, but one more failure may stop their writes or take them offline.'
+          summary: '{{ $value }} partitions are under-replicated'
+          description: 'These partitions are available, but one more failure may stop their writes or take them offline.'
           runbook_url: docs/runbooks/under-replicated.md
 
       - alert: GregorIsrFlapping
@@ -74,8 +75,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Replicas keep leaving the ISRs of partitions that {{ $labels.instance }} leads'
-          description: '{{ $value }} times in ten minutes. A follower, its network or its disk is at its limit.'
+          summary: 'ISRs keep shrinking for partitions led by {{ $labels.instance }}'
+          description: 'ISRs shrank {{ $value }} times in ten minutes. A follower, its network or its disk is overloaded.'
           runbook_url: docs/runbooks/isr-flapping.md
 
       - alert: GregorReplicaLag
@@ -84,7 +85,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Broker {{ $labels.follower }} lags by {{ $value }} records'
-          description: 'It does not keep up with the producers, or does not replicate at all.'
+          description: 'The follower cannot keep up with the producers, or is not replicating at all.'
           runbook_url: docs/runbooks/replica-lag.md
 
       - alert: GregorUncleanElection
@@ -92,7 +93,7 @@ groups:
           sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total{job="gregor"}[15m])) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'A replica that was not in sync became leader of a partition'
+          summary: 'An out-of-sync replica became the leader of a partition'
           description: 'Acknowledged records may be lost.'
           runbook_url: docs/runbooks/unclean-election.md
 
@@ -101,8 +102,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: 'An open transaction holds back {{ $labels.topic }}-{{ $labels.partition }}'
-          description: 'Consumers with read_committed have received no newer records for 15 minutes.'
+          summary: 'An open transaction blocks {{ $labels.topic }}-{{ $labels.partition }}'
+          description: 'Consumers with read_committed have received no new records for 15 minutes.'
           runbook_url: docs/runbooks/transaction-hangs.md
 
   - name: quorum
@@ -123,7 +124,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Node {{ $labels.member }} is {{ $value }} metadata entries behind'
-          description: 'It acts on old metadata. If it is a voter, it cannot help to commit changes.'
+          description: 'The node is using stale metadata. If it is a voter, it does not contribute to commits.'
           runbook_url: docs/runbooks/quorum-member-lags.md
 
       - alert: GregorMetadataSlow
@@ -132,7 +133,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Metadata changes take {{ $value }} ms to commit'
-          description: 'Leader elections, ISR changes, new topics and new configs wait as long.'
+          description: 'Leader elections, ISR changes, topic creation and config changes are delayed by the same amount.'
           runbook_url: docs/runbooks/metadata-slow.md
 
   - name: disks
@@ -141,16 +142,16 @@ groups:
         expr: kafka_log_logmanager_offlinelogdirectorycount{job="gregor"} > 0
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} log dirs of {{ $labels.instance }} are offline'
-          description: 'Their disks failed. The broker uses them again after a restart.'
+          summary: '{{ $value }} log directories of {{ $labels.instance }} are offline'
+          description: 'Their disks failed. The broker does not use these directories again until it restarts.'
           runbook_url: docs/runbooks/log-dir-offline.md
 
       - alert: GregorDiskShort
         expr: gregor_log_dir_short{job="gregor"} > 0
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} refuses records because {{ $labels.dir }} is nearly full'
-          description: 'Less than log.dir.reserved.bytes are free.'
+          summary: '{{ $labels.instance }} rejects records because {{ $labels.dir }} is nearly full'
+          description: 'The free space is below log.dir.reserved.bytes.'
           runbook_url: docs/runbooks/disk-short.md
 
       - alert: GregorDiskFills
@@ -159,7 +160,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.dir }} of {{ $labels.instance }} will be full within six hours'
-          description: 'Estimated from the last hour.'
+          description: 'The estimate is based on the last hour.'
           runbook_url: docs/runbooks/disk-fills.md
 
       - alert: GregorBucketFails
@@ -168,7 +169,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Tiered storage fails for {{ $value }} partitions: {{ $labels.cause }}'
-          description: 'Disks fill while uploads fail, and consumers of old records wait. gregor doctor shows the answer of the bucket.'
+          description: 'Local disks fill up while uploads fail, and consumers of old records are blocked. Run gregor doctor to see the error from the bucket.'
           runbook_url: docs/runbooks/bucket-fails.md
 
       - alert: GregorUploadsBehind
@@ -177,7 +178,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Uploads of {{ $labels.topic }} have been behind for {{ $value | humanizeDuration }}'
-          description: 'Brokers keep what the bucket lacks, so their disks fill.'
+          description: 'Brokers keep each segment until it is uploaded, so their disks are filling up.'
           runbook_url: docs/runbooks/uploads-behind.md
 
       - alert: GregorLogDamaged
@@ -186,8 +187,8 @@ groups:
           + sum by (job, instance) (increase(gregor_metadata_log_losses_total{job="gregor"}[1h])) > 0
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} found damage on its disks'
-          description: 'It copies the damaged data again from other brokers. A disk that damages data once may do so again.'
+          summary: '{{ $labels.instance }} found corrupt data on its disks'
+          description: 'The broker replicates the data again from other brokers. A disk that corrupted data once may do so again.'
           runbook_url: docs/runbooks/log-damaged.md
 
       - alert: GregorLogFailed
@@ -196,7 +197,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot use {{ $value }} of its logs'
-          description: 'They are damaged or their disk failed, and no new copy has replaced them yet.'
+          description: 'The logs are corrupt or their disk failed, and they have not been replicated again yet.'
           runbook_url: docs/runbooks/log-failed.md
 
       - alert: GregorFlushSlow
@@ -205,8 +206,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Flushes of {{ $labels.instance }} take {{ $value | humanizeDuration }}'
-          description: 'Writes with acks=all wait as long.'
+          summary: 'Flushes on {{ $labels.instance }} take {{ $value | humanizeDuration }}'
+          description: 'Writes with acks=all are delayed by the same amount.'
           runbook_url: docs/runbooks/flush-slow.md
 
   - name: load
@@ -217,7 +218,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The event loop of {{ $labels.instance }} is {{ $value | humanizePercentage }} busy'
-          description: 'Requests queue, and latency rises.'
+          description: 'Requests queue up, and latency rises.'
           runbook_url: docs/runbooks/event-loop-busy.md
 
       - alert: GregorEventLoopDelayed
@@ -227,7 +228,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The event loop of {{ $labels.instance }} is delayed by {{ $value | humanizeDuration }}'
-          description: 'Requests wait as long. The controller may fence a broker that does not answer.'
+          description: 'Requests are delayed by the same amount. The controller may fence a broker that misses its heartbeats.'
           runbook_url: docs/runbooks/event-loop-delayed.md
 
       - alert: GregorMemoryHigh
@@ -246,8 +247,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} refuses {{ $value | humanize }} batches a second'
-          description: 'Errors that clients resolve by themselves are not counted.'
+          summary: '{{ $labels.instance }} rejects {{ $value | humanize }} batches a second'
+          description: 'Errors that clients recover from automatically are not counted.'
           runbook_url: docs/runbooks/produce-fails.md
 
       - alert: GregorFetchFails
@@ -256,8 +257,8 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} cannot read a log that consumers request'
-          description: 'The consumers wait until another replica leads or the log is readable again.'
+          summary: '{{ $labels.instance }} cannot read a log that consumers are fetching'
+          description: 'The consumers are blocked until another replica becomes the leader or the log is readable again.'
           runbook_url: docs/runbooks/fetch-fails.md
 
       - alert: GregorPreferredLeaders
@@ -277,8 +278,8 @@ groups:
           sum by (job, group, topic) (increase(gregor_share_dead_letters_total{job="gregor",outcome="dropped"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Share group {{ $labels.group }} drops the dead letters of {{ $labels.topic }}'
-          description: 'Its dead-letter topic does not take them. The log of the broker says what to set.'
+          summary: 'Share group {{ $labels.group }} is dropping the dead letters of {{ $labels.topic }}'
+          description: 'The dead-letter topic does not accept the records. The broker log names the config to set.'
           runbook_url: docs/runbooks/dead-letters-dropped.md
 
       - alert: GregorQueueStalled
@@ -287,7 +288,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Share group {{ $labels.group }} gets no new records from {{ $value }} partitions of {{ $labels.topic }}'
-          description: 'The reason is "{{ $labels.reason }}". More workers do not help.'
+          description: 'The reason is "{{ $labels.reason }}". Adding workers will not help.'
           runbook_url: docs/runbooks/queue-stalled.md
 
       - alert: GregorQueueExpires
@@ -296,7 +297,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A record of share group {{ $labels.group }} has waited for {{ $value | humanizePercentage }} of retention.ms'
-          description: 'Retention does not wait for queues: a record that it deletes is never delivered.'
+          description: 'Retention also deletes records that have not been delivered yet.'
           runbook_url: docs/runbooks/queue-expires.md
 
   - name: certificates
@@ -305,6 +306,6 @@ groups:
         expr: gregor_certificate_days_left{job="gregor"} < 14
         labels: { severity: warning }
         annotations:
-          summary: 'The certificate of {{ $labels.listener }} of {{ $labels.instance }} expires in {{ $value }} days'
-          description: 'Afterwards no client connects to this listener.'
+          summary: 'The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value }} days'
+          description: 'Clients cannot connect to this listener after the certificate expires.'
           runbook_url: docs/runbooks/certificate-expires.md

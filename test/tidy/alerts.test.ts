@@ -43,3 +43,12 @@ test('every runbook that a condition names exists', () => {
 test('the description of a condition shows its threshold if it has one', () => {
   expect(ids.filter((id) => conditions[id].when.includes('{}') !== conditions[id].threshold > 0)).toEqual([])
 })
+
+// The recorder runs in every broker from its start, so it does not import the table.
+test.each([
+  ['slowFlushes', 'flush-slow'],
+  ['lateTurns', 'event-loop-delayed']
+] as const)('brokers count %s above the threshold of %s', (series, id) => {
+  const source = readFileSync(join(repository, 'packages/apps/server/src/io/recorder.ts'), 'utf8')
+  expect(Number(new RegExp(`${series}: .*countAbove\\(([\\d.]+)\\)`).exec(source)?.[1])).toBe(conditions[id].threshold)
+})

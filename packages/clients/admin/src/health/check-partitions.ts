@@ -17,6 +17,8 @@ export function partitionHealth({ leader, isr, required, minIsr }: PartitionFact
 /** Reports each unhealthy partition once, under its worst condition. */
 export function checkPartitions(facts: Facts): CheckResult {
   if (facts.partitions.value === undefined) return notChecked(facts.partitions.failure)
+  // Without a controller, the metadata still lists failed brokers as leaders and as in sync.
+  if (isLeaderless(facts)) return notChecked('the metadata may be stale while the quorum has no leader')
   // Users know their own topics, so those are listed before the internal ones.
   const all = facts.partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))
   const byHealth = groupBy(all, (each) =>
@@ -73,10 +75,7 @@ export function checkPartitions(facts: Facts): CheckResult {
       'use --replication-factor 3 for topics that must survive the loss of a broker'
     )
   ]
-  // Without a controller, the metadata still lists failed brokers as in sync.
-  const unknown = isLeaderless(facts)
-    ? 'their state may be stale while the quorum has no leader'
-    : facts.failedLogs.failure
+  const unknown = facts.failedLogs.failure
   return {
     summary: all.length === 0 ? 'none yet' : `${plural(all.length, 'partition')} in sync`,
     observations,
