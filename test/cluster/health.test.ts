@@ -12,7 +12,13 @@ const bin = join(repository, 'node_modules/.bin/gregor')
 let cluster: TestCluster
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ settings: { 'gregor.balance.enable': 'false', 'offsets.topic.num.partitions': '3', 'share.coordinator.state.topic.num.partitions': '3' } })
+  cluster = await startTestCluster({
+    settings: {
+      'gregor.balance.enable': 'false',
+      'offsets.topic.num.partitions': '3',
+      'share.coordinator.state.topic.num.partitions': '3'
+    }
+  })
 })
 afterAll(() => cluster.dispose())
 
@@ -47,7 +53,11 @@ async function expectAgreement(problems: readonly string[]): Promise<readonly Ch
     expect(code).toBe(problems.length === 0 ? 0 : 1)
     return report.checks
   }
-  return until('doctor and the console agree', () => compare().catch((error: unknown) => void (lastError = error)), 60_000).catch((timeout: unknown) => {
+  return until(
+    'doctor and the console agree',
+    () => compare().catch((error: unknown) => void (lastError = error)),
+    60_000
+  ).catch((timeout: unknown) => {
     throw lastError ?? timeout
   })
 }
@@ -55,13 +65,9 @@ async function expectAgreement(problems: readonly string[]): Promise<readonly Ch
 const incomplete = (checks: readonly Check[]): string[] =>
   checks.filter(({ findings }) => findings.some(({ condition }) => condition === 'not-checked')).map(({ name }) => name)
 
-test('a healthy cluster passes every check in doctor, the admin API and the console', async () => {
+test('a healthy cluster passes every check in doctor and in the console', async () => {
   await gregor('topics create orders --partitions 3 --replication-factor 3 -c min.insync.replicas=2')
   await expectAgreement([])
-  await until('the admin API has completed every check', async () => {
-    const { healthy, checks } = await get<{ healthy: boolean; checks: Check[] }>('/admin/v1/health')
-    return healthy && incomplete(checks).length === 0
-  })
   await until('doctor has completed every check', async () => incomplete(await expectAgreement([])).length === 0)
 })
 

@@ -5,10 +5,32 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { checksText } from '../../packages/apps/cli/src/commands/doctor.ts'
 import { tierFacts } from '../../packages/clients/admin/src/health/collect.ts'
-import { alertOf, type ConditionId, conditions, evaluate, type Facts, thresholdOf } from '../../packages/clients/admin/src/health/index.ts'
+import {
+  alertOf,
+  type ConditionId,
+  conditions,
+  evaluate,
+  type Facts,
+  thresholdOf
+} from '../../packages/clients/admin/src/health/index.ts'
 import type { LeaderTier } from '../../packages/clients/admin/src/tier/tier-reports.ts'
 import type { QueueFacts } from '../../packages/clients/admin/src/why/queue-facts.ts'
-import { broker, burst, dir, facts, GIB, member, nowMs, past, probe, vitals, withBroker, withPartition, withQuorum, withVitals } from '../../packages/clients/admin/test/health/support.ts'
+import {
+  broker,
+  burst,
+  dir,
+  facts,
+  GIB,
+  member,
+  nowMs,
+  past,
+  probe,
+  vitals,
+  withBroker,
+  withPartition,
+  withQuorum,
+  withVitals
+} from '../../packages/clients/admin/test/health/support.ts'
 import { healthView } from '../../packages/services/console-api/src/overview/overview.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -54,60 +76,185 @@ interface Case {
 }
 
 const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
-  'broker-down': { at: (n) => [gauge('up', 1 - n), n ? withBroker({ fenced: true, probe: { failure: 'refused' } }) : {}] },
+  'broker-down': {
+    at: (n) => [gauge('up', 1 - n), n ? withBroker({ fenced: true, probe: { failure: 'refused' } }) : {}]
+  },
   'broker-fenced': { at: (n) => [gauge(`${controller}_fencedbrokercount`, n), withBroker({ fenced: n > 0 })] },
-  'no-active-controller': { at: (n) => [gauge(`${controller}_activecontrollercount`, 1 - n), n ? { quorum: { failure: 'timed out' } } : {}] },
+  'no-active-controller': {
+    at: (n) => [gauge(`${controller}_activecontrollercount`, 1 - n), n ? { quorum: { failure: 'timed out' } } : {}]
+  },
   'several-active-controllers': {
     values: [1, 2],
-    at: (n) => [gauge(`${controller}_activecontrollercount`, n), { vitals: { value: [1, 2, 3].map((id) => vitals(id, { isController: id <= n })) } }]
+    at: (n) => [
+      gauge(`${controller}_activecontrollercount`, n),
+      { vitals: { value: [1, 2, 3].map((id) => vitals(id, { isController: id <= n })) } }
+    ]
   },
-  'offline-partitions': { at: (n) => [gauge(`${controller}_offlinepartitionscount`, n), withPartition({ leader: n ? -1 : 1 })] },
-  'under-min-isr': { at: (n) => [gauge('kafka_server_replicamanager_underminisrpartitioncount', n), withPartition({ isr: n ? [1] : [1, 2] })] },
-  'under-replicated': { at: (n) => [gauge('kafka_server_replicamanager_underreplicatedpartitions', n), withPartition(n ? { isr: [1, 2] } : {})] },
-  'preferred-leaders': { at: (n) => [gauge(`${controller}_preferredreplicaimbalancecount`, n), withPartition({ leader: 1 + n })] },
-  'isr-flapping': { values: [19, 21], at: (n) => [counter('kafka_server_replicamanager_isrshrinks_total', n / 10), withVitals(past({ isrShrinks: () => n / 600 }))] },
-  'replica-lag': { values: [100_000, 100_001], at: (n) => [gauge('gregor_replication_follower_lag_records', n), withVitals({ followerLags: [['2', n]] })] },
-  'unclean-election': { at: (n) => [counter('kafka_controller_controllerstats_uncleanleaderelections_total', n), withVitals(past({ uncleanElections: burst(n, 1) }))] },
+  'offline-partitions': {
+    at: (n) => [gauge(`${controller}_offlinepartitionscount`, n), withPartition({ leader: n ? -1 : 1 })]
+  },
+  'under-min-isr': {
+    at: (n) => [
+      gauge('kafka_server_replicamanager_underminisrpartitioncount', n),
+      withPartition({ isr: n ? [1] : [1, 2] })
+    ]
+  },
+  'under-replicated': {
+    at: (n) => [
+      gauge('kafka_server_replicamanager_underreplicatedpartitions', n),
+      withPartition(n ? { isr: [1, 2] } : {})
+    ]
+  },
+  'preferred-leaders': {
+    at: (n) => [gauge(`${controller}_preferredreplicaimbalancecount`, n), withPartition({ leader: 1 + n })]
+  },
+  'isr-flapping': {
+    values: [19, 21],
+    at: (n) => [
+      counter('kafka_server_replicamanager_isrshrinks_total', n / 10),
+      withVitals(past({ isrShrinks: () => n / 600 }))
+    ]
+  },
+  'replica-lag': {
+    values: [100_000, 100_001],
+    at: (n) => [gauge('gregor_replication_follower_lag_records', n), withVitals({ followerLags: [['2', n]] })]
+  },
+  'unclean-election': {
+    at: (n) => [
+      counter('kafka_controller_controllerstats_uncleanleaderelections_total', n),
+      withVitals(past({ uncleanElections: burst(n, 1) }))
+    ]
+  },
   'transaction-hangs': {
-    at: (n) => [gauge('kafka_cluster_partition_laststableoffsetlag', n), { transactions: { value: { items: [{ startMs: 0, hanging: n > 0, holds: [{ topic: 't', partition: 0 }] }], missing: [] } } }]
+    at: (n) => [
+      gauge('kafka_cluster_partition_laststableoffsetlag', n),
+      {
+        transactions: {
+          value: { items: [{ startMs: 0, hanging: n > 0, holds: [{ topic: 't', partition: 0 }] }], missing: [] }
+        }
+      }
+    ]
   },
-  'controller-unstable': { values: [4, 6], at: (n) => [counter(`${controller}_newactivecontrollerscount`, n / 15), withVitals(past({ elections: burst(n, 1) }))] },
-  'quorum-member-lags': { values: [1000, 1001], at: (lag) => [gauge('gregor_raft_member_lag_entries', lag), withQuorum(member(1), member(2), member(3, { lag }))] },
-  'metadata-slow': { values: [500, 501], at: (commitMs) => [gauge('kafka_server_raft_metrics_commit_latency_avg', commitMs), withVitals({ commitMs })] },
-  'log-dir-offline': { at: (n) => [gauge('kafka_log_logmanager_offlinelogdirectorycount', n), withBroker(probe({ dirs: [{ ...dir, offline: n > 0 }] }))] },
-  'disk-short': { at: (n) => [gauge('gregor_log_dir_short', n), withVitals({ dirs: [{ path: dir.path, failure: null, isShort: n > 0 }] })] },
+  'controller-unstable': {
+    values: [4, 6],
+    at: (n) => [
+      counter(`${controller}_newactivecontrollerscount`, n / 15),
+      withVitals(past({ elections: burst(n, 1) }))
+    ]
+  },
+  'quorum-member-lags': {
+    values: [1000, 1001],
+    at: (lag) => [gauge('gregor_raft_member_lag_entries', lag), withQuorum(member(1), member(2), member(3, { lag }))]
+  },
+  'metadata-slow': {
+    values: [500, 501],
+    at: (commitMs) => [gauge('kafka_server_raft_metrics_commit_latency_avg', commitMs), withVitals({ commitMs })]
+  },
+  'log-dir-offline': {
+    at: (n) => [
+      gauge('kafka_log_logmanager_offlinelogdirectorycount', n),
+      withBroker(probe({ dirs: [{ ...dir, offline: n > 0 }] }))
+    ]
+  },
+  'disk-short': {
+    at: (n) => [
+      gauge('gregor_log_dir_short', n),
+      withVitals({ dirs: [{ path: dir.path, failure: null, isShort: n > 0 }] })
+    ]
+  },
   'disk-fills': {
     values: [6.25, 5.25],
-    at: (hours) => [[line('gregor_log_dir_free_bytes', (hours * 60 + MINUTES) * GIB, -GIB)], withVitals(past({ 'free:/data': (ago) => (hours * 60 + ago) * GIB }))]
+    at: (hours) => [
+      [line('gregor_log_dir_free_bytes', (hours * 60 + MINUTES) * GIB, -GIB)],
+      withVitals(past({ 'free:/data': (ago) => (hours * 60 + ago) * GIB }))
+    ]
   },
-  'bucket-fails': { at: (n) => [gauge('gregor_tier_failure_causes', n), withTier({ problems: n ? [{ activity: 'upload', message: 'full', sinceMs: 0 }] : [] })] },
-  'uploads-behind': { values: [1799, 1801], at: (seconds) => [gauge('gregor_tier_uploads_behind_seconds', seconds), withTier({ toUpload: { sinceMs: nowMs - seconds * 1000 } })] },
-  'log-damaged': { at: (n) => [[...counter('gregor_log_damaged_batches_total', n), ...counter('gregor_metadata_log_losses_total', 0)], withVitals(past({ damages: burst(n, 1) }))] },
+  'bucket-fails': {
+    at: (n) => [
+      gauge('gregor_tier_failure_causes', n),
+      withTier({ problems: n ? [{ activity: 'upload', message: 'full', sinceMs: 0 }] : [] })
+    ]
+  },
+  'uploads-behind': {
+    values: [1799, 1801],
+    at: (seconds) => [
+      gauge('gregor_tier_uploads_behind_seconds', seconds),
+      withTier({ toUpload: { sinceMs: nowMs - seconds * 1000 } })
+    ]
+  },
+  'log-damaged': {
+    at: (n) => [
+      [...counter('gregor_log_damaged_batches_total', n), ...counter('gregor_metadata_log_losses_total', 0)],
+      withVitals(past({ damages: burst(n, 1) }))
+    ]
+  },
   'log-failed': { at: (n) => [gauge('gregor_log_failed', n), withVitals({ failedLogs: n })] },
-  'flush-slow': { values: [0.49, 0.51], at: (seconds) => [histogram('gregor_log_flush_seconds', seconds), withVitals(past({ flushes: () => 1, slowFlushes: () => Number(seconds > thresholdOf('flush-slow')) }))] },
-  'event-loop-delayed': { values: [0.24, 0.26], at: (seconds) => [histogram('gregor_event_loop_delay_seconds', seconds), withVitals(past({ turns: () => 1, lateTurns: () => Number(seconds > thresholdOf('event-loop-delayed')) }))] },
-  'event-loop-busy': { values: [0.89, 0.91], at: (ratio) => [counter('gregor_event_loop_busy_seconds_total', ratio * 60), withVitals(past({ busy: () => ratio }))] },
+  'flush-slow': {
+    values: [0.49, 0.51],
+    at: (seconds) => [
+      histogram('gregor_log_flush_seconds', seconds),
+      withVitals(past({ flushes: () => 1, slowFlushes: () => Number(seconds > thresholdOf('flush-slow')) }))
+    ]
+  },
+  'event-loop-delayed': {
+    values: [0.24, 0.26],
+    at: (seconds) => [
+      histogram('gregor_event_loop_delay_seconds', seconds),
+      withVitals(past({ turns: () => 1, lateTurns: () => Number(seconds > thresholdOf('event-loop-delayed')) }))
+    ]
+  },
+  'event-loop-busy': {
+    values: [0.89, 0.91],
+    at: (ratio) => [
+      counter('gregor_event_loop_busy_seconds_total', ratio * 60),
+      withVitals(past({ busy: () => ratio }))
+    ]
+  },
   'memory-high': {
     values: [90, 91],
-    at: (residentBytes) => [[...gauge('gregor_memory_bytes', residentBytes, 'kind="resident"'), ...gauge('gregor_memory_limit_bytes', 100)], withVitals({ memory: { residentBytes, limitBytes: 100 } })]
+    at: (residentBytes) => [
+      [...gauge('gregor_memory_bytes', residentBytes, 'kind="resident"'), ...gauge('gregor_memory_limit_bytes', 100)],
+      withVitals({ memory: { residentBytes, limitBytes: 100 } })
+    ]
   },
-  'produce-fails': { at: (n) => [counter(`${topics}_failedproducerequests_total`, n), withVitals(past({ failedProduces: () => n / 60 }))] },
-  'fetch-fails': { at: (n) => [counter(`${topics}_failedfetchrequests_total`, n), withVitals(past({ failedFetches: () => n / 60 }))] },
-  'dead-letters-dropped': { at: (n) => [counter('gregor_share_dead_letters_total', n, 'outcome="dropped"'), withVitals(past({ droppedLetters: burst(n, 1) }))] },
+  'produce-fails': {
+    at: (n) => [counter(`${topics}_failedproducerequests_total`, n), withVitals(past({ failedProduces: () => n / 60 }))]
+  },
+  'fetch-fails': {
+    at: (n) => [counter(`${topics}_failedfetchrequests_total`, n), withVitals(past({ failedFetches: () => n / 60 }))]
+  },
+  'dead-letters-dropped': {
+    at: (n) => [
+      counter('gregor_share_dead_letters_total', n, 'outcome="dropped"'),
+      withVitals(past({ droppedLetters: burst(n, 1) }))
+    ]
+  },
   'queue-stalled': {
     at: (n) => {
       const reason = n ? 'memory' : 'locks'
       const report = { groupId: 'g', topic: 't', partition: 0, leader: 1, stall: reason, counts: { acquired: 1 } }
-      return [gauge('gregor_share_stalled_partitions', 1, `reason="${reason}"`), withQueue({ reports: { partitions: [report], missing: [] } })]
+      return [
+        gauge('gregor_share_stalled_partitions', 1, `reason="${reason}"`),
+        withQueue({ reports: { partitions: [report], missing: [] } })
+      ]
     }
   },
   'queue-expires': {
     values: [0.79, 0.81],
-    at: (ratio) => [gauge('gregor_share_retention_used_ratio', ratio), withQueue({ partitions: [{ topic: 't', partition: 0, lag: 1, lagSeconds: ratio * 100 }], retentionMs: new Map([['t', 100_000]]) })]
+    at: (ratio) => [
+      gauge('gregor_share_retention_used_ratio', ratio),
+      withQueue({
+        partitions: [{ topic: 't', partition: 0, lag: 1, lagSeconds: ratio * 100 }],
+        retentionMs: new Map([['t', 100_000]])
+      })
+    ]
   },
   'certificate-expires': {
     values: [14, 13],
-    at: (days) => [gauge('gregor_certificate_days_left', days), { brokers: [broker(1, { status: { certificateDays: [['SSL', days]] } })] }]
+    at: (days) => [
+      gauge('gregor_certificate_days_left', days),
+      { brokers: [broker(1, { status: { certificateDays: [['SSL', days]] } })] }
+    ]
   }
 }
 
@@ -125,11 +272,13 @@ test('Prometheus fires each alert only beyond its threshold', async () => {
     name: `${id} at ${value}`,
     interval: '1m',
     input_series: series,
-    promql_expr_test: [{
-      expr: `count(ALERTS{alertname="${alertOf(id)}",alertstate="firing",severity="${conditions[id].severity}"})`,
-      eval_time: `${MINUTES}m`,
-      exp_samples: isRaised ? [{ labels: '{}', value: 1 }] : []
-    }]
+    promql_expr_test: [
+      {
+        expr: `count(ALERTS{alertname="${alertOf(id)}",alertstate="firing",severity="${conditions[id].severity}"})`,
+        eval_time: `${MINUTES}m`,
+        exp_samples: isRaised ? [{ labels: '{}', value: 1 }] : []
+      }
+    ]
   }))
   const directory = await mkdtemp(join(tmpdir(), 'gregor-thresholds-'))
   try {

@@ -120,7 +120,9 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
     60_000
   )
   expect(why.stdout).toMatch(/^orders-0: uploads fail\n.*for an upload.*the bucket cold is full.*- raise its quota/s)
-  expect((await gregor('doctor')).stdout).toMatch(/^PROBLEM +bucket: uploads fail in 1 tiered partition \(orders-0\).*is full/m)
+  expect((await gregor('doctor')).stdout).toMatch(
+    /^PROBLEM +bucket: uploads fail in 1 tiered partition \(orders-0\).*is full/m
+  )
   proxy.treat = pass
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })

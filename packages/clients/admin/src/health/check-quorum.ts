@@ -1,5 +1,5 @@
 import { count, plural } from '@gregor/base/format'
-import type { QuorumState } from '../quorum-state.ts'
+import type { QuorumState } from '../brokers/quorum-state.ts'
 import { type CheckResult, namedAre, notChecked, type Observation } from './check.ts'
 import { thresholdOf } from './conditions.ts'
 import type { Facts } from './facts.ts'

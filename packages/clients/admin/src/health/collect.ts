@@ -1,7 +1,7 @@
 import { failedLeaderLogs } from '@gregor/client'
 import { adminPort, callAdminPort } from '../admin-port.ts'
 import type { KnownBroker } from '../brokers/known.ts'
-import { quorumState } from '../quorum-state.ts'
+import { quorumState } from '../brokers/quorum-state.ts'
 import type { Session } from '../session.ts'
 import { type TierReports, tierReports } from '../tier/tier-reports.ts'
 import { tierTroubles } from '../tier/troubles.ts'
@@ -43,7 +43,8 @@ async function readBroker(session: Session, broker: KnownBroker): Promise<Broker
   const port = probe.value && (await adminPort(session.cluster, broker.id))
   if (port === undefined) return { ...broker, probe }
   // Brokers on one host may share an admin server, so `node` selects the broker.
-  const get = (path: string, timeoutMs?: number) => http({ ...broker, port }, { url: `${path}?node=${broker.id}`, timeoutMs }).catch(() => undefined)
+  const get = (path: string, timeoutMs?: number) =>
+    http({ ...broker, port }, { url: `${path}?node=${broker.id}`, timeoutMs }).catch(() => undefined)
   const startMs = clock.wallMs()
   const dateMs = Date.parse((await get('/healthz', 2000))?.date ?? '')
   const uncertainMs = Math.round(DATE_ERROR_MS + (clock.wallMs() - startMs) / 2)

@@ -1,18 +1,18 @@
 // These readers send Kafka requests, so they work from the command line and inside a broker.
-import { Gate } from '@gregor/base'
+import { Semaphore } from '@gregor/base'
 import { ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
-import { brokerValues } from '../broker-values.ts'
+import { brokerValues } from '../brokers/broker-values.ts'
 import { drainStatus, reasonsOfController } from '../brokers/drain-status.ts'
 import { isDraining } from '../brokers/draining.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { configsOf } from '../configs/resources.ts'
 import { allGroups } from '../groups/all-groups.ts'
-import { logDirsOf } from '../log-dirs.ts'
+import { logDirsOf } from '../brokers/log-dirs.ts'
 import { progressOf } from '../moves/copies.ts'
 import { metadataWithMoves, requiredReplicas } from '../moves/moves.ts'
 import { movingPartitions } from '../moves/moving-partitions.ts'
-import { isRedriveGroup } from '../queues/mailbox.ts'
+import { isRedriveGroup } from '../queues/dead-letter-reader.ts'
 import type { Session } from '../session.ts'
 import { queueFacts } from '../why/queue-facts.ts'
 import type { BrokerProbe, Fact, PartitionFacts } from './facts.ts'
@@ -77,7 +77,7 @@ export async function readMoves(session: Session) {
 export async function readQueues(session: Session) {
   const { groups } = await allGroups(session.cluster)
   const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
-  const gate = new Gate(CONCURRENT_QUEUES_MAX)
-  const read = await Promise.all(queues.map(({ id }) => gate.run(() => attempt(queueFacts(session, { group: id })))))
+  const permits = new Semaphore(CONCURRENT_QUEUES_MAX)
+  const read = await Promise.all(queues.map(({ id }) => permits.run(() => attempt(queueFacts(session, { group: id })))))
   return { items: read.flatMap(({ value }) => value ?? []), missing: read.flatMap(({ failure }) => failure ?? []) }
 }

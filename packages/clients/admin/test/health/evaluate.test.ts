@@ -3,18 +3,39 @@ import type { DrainStatus } from '../../src/brokers/drain-status.ts'
 import { evaluate, needsAttention } from '../../src/health/evaluate.ts'
 import type { BrokerVitals, Facts, GroupFacts, PartitionFacts } from '../../src/health/facts.ts'
 import type { Copy, MoveProgress } from '../../src/moves/copies.ts'
-import { broker, burst, dir, facts, GIB, member, nowMs, past, probe, withBroker, withPartition, withQuorum, withVitals } from './support.ts'
+import {
+  broker,
+  burst,
+  dir,
+  facts,
+  GIB,
+  member,
+  nowMs,
+  past,
+  probe,
+  withBroker,
+  withPartition,
+  withQuorum,
+  withVitals
+} from './support.ts'
 
 const findings = (change: Partial<Facts>) => evaluate(facts(change)).flatMap((check) => check.findings)
 const reported = (change: Partial<Facts>): string[] => findings(change).map(({ level, what }) => `${level}: ${what}`)
-const titles = (change: Partial<Facts>): string[] => findings(change).filter(needsAttention).map(({ title }) => title)
+const titles = (change: Partial<Facts>): string[] =>
+  findings(change)
+    .filter(needsAttention)
+    .map(({ title }) => title)
 const check = (name: string, change: Partial<Facts>) => evaluate(facts(change)).find((each) => each.name === name)
 const incomplete = (change: Partial<Facts>): string[] =>
   findings(change).flatMap(({ condition, id, level }) => (condition === 'not-checked' ? `${level}: ${id}` : []))
 
 test('a healthy cluster has no findings, and skips the checks for features that it does not use', () => {
   expect(reported({})).toEqual([])
-  expect(evaluate(facts()).map(({ name }) => name).join(' ')).toBe('brokers agreement clocks quorum partitions moves disks readiness metrics groups transactions')
+  expect(
+    evaluate(facts())
+      .map(({ name }) => name)
+      .join(' ')
+  ).toBe('brokers agreement clocks quorum partitions moves disks readiness metrics groups transactions')
 })
 
 describe('missing facts', () => {
@@ -35,13 +56,21 @@ describe('missing facts', () => {
     const denied = { failure: 'not authorized', isUnknown: true }
     const change = { brokers: [broker(1, { probe: denied })], quorum: denied }
     expect(titles(change)).toEqual([])
-    expect(incomplete(change)).toEqual(expect.arrayContaining(['problem: not-checked brokers', 'problem: not-checked quorum', 'remark: not-checked disks']))
+    expect(incomplete(change)).toEqual(
+      expect.arrayContaining([
+        'problem: not-checked brokers',
+        'problem: not-checked quorum',
+        'remark: not-checked disks'
+      ])
+    )
   })
 
   test('include the metrics of a running broker that reports no vitals', () => {
     const status = { clock: { aheadMs: 0, uncertainMs: 500 }, shortages: [], certificateDays: [] }
     const brokers = [1, 2, 3, 4].map((id) => broker(id, { status }))
-    expect(reported({ brokers })).toEqual(['remark: not checked: no metrics from broker 4 (overloaded, or an older version)'])
+    expect(reported({ brokers })).toEqual([
+      'remark: not checked: no metrics from broker 4 (overloaded, or an older version)'
+    ])
   })
 })
 
@@ -53,7 +82,10 @@ describe('brokers', () => {
     expect(check('brokers', { brokers })?.findings).toMatchObject([
       { level: 'problem', what: 'broker 1 at h:9001 is down: nothing listens' },
       { level: 'problem', title: 'broker 2 is fenced' },
-      { level: 'problem', what: 'broker 3 at h:9003 cannot be reached from here, although the controller considers it alive: nothing listens' }
+      {
+        level: 'problem',
+        what: 'broker 3 at h:9003 cannot be reached from here, although the controller considers it alive: nothing listens'
+      }
     ])
   })
 
@@ -78,7 +110,9 @@ describe('brokers', () => {
   test('reports clock skew only if it exceeds the measurement error', () => {
     const clock = (aheadMs: number, uncertainMs: number) => withVitals({ clock: { aheadMs, uncertainMs } })
     expect(reported(clock(2900, 1000))).toEqual([])
-    expect(reported(clock(4000, 1000))).toEqual([expect.stringMatching(/^problem: the clock of broker 1 is 4.0 s ahead of broker 2/)])
+    expect(reported(clock(4000, 1000))).toEqual([
+      expect.stringMatching(/^problem: the clock of broker 1 is 4.0 s ahead of broker 2/)
+    ])
   })
 
   test('compares the Date headers if there are no vitals, and names a broker without one', () => {
@@ -92,19 +126,51 @@ describe('brokers', () => {
 
   test('passes on the cause and advice of each shortage, unless the broker is fenced', () => {
     const shortages = ['records wait for /data: free some space', 'new connections are rejected: raise the limit']
-    const brokers = [broker(1), broker(2, { status: { shortages } }), broker(3, { fenced: true, status: { shortages } })]
+    const brokers = [
+      broker(1),
+      broker(2, { status: { shortages } }),
+      broker(3, { fenced: true, status: { shortages } })
+    ]
     expect(check('readiness', { brokers })?.findings).toMatchObject([
-      { level: 'problem', what: 'broker 2 is not ready for all clients: records wait for /data', todo: 'free some space' },
-      { level: 'problem', what: 'broker 2 is not ready for all clients: new connections are rejected', todo: 'raise the limit' }
+      {
+        level: 'problem',
+        what: 'broker 2 is not ready for all clients: records wait for /data',
+        todo: 'free some space'
+      },
+      {
+        level: 'problem',
+        what: 'broker 2 is not ready for all clients: new connections are rejected',
+        todo: 'raise the limit'
+      }
     ])
   })
 
   test('reports certificates that have expired or expire within two weeks', () => {
-    expect(reported(withVitals({ certificateDays: [['A', 300], ['B', 13], ['C', -1]] }))).toEqual([
+    expect(
+      reported(
+        withVitals({
+          certificateDays: [
+            ['A', 300],
+            ['B', 13],
+            ['C', -1]
+          ]
+        })
+      )
+    ).toEqual([
       'problem: the certificate of listener B on broker 1 expires in 13 days',
       'problem: the certificate of listener C on broker 1 has expired'
     ])
-    expect(check('certificates', withVitals({ certificateDays: [['A', 300], ['B', 14]] }))).toMatchObject({
+    expect(
+      check(
+        'certificates',
+        withVitals({
+          certificateDays: [
+            ['A', 300],
+            ['B', 14]
+          ]
+        })
+      )
+    ).toMatchObject({
       summary: '2 certificates, valid for at least 14 days',
       findings: []
     })
@@ -148,10 +214,22 @@ describe('disks', () => {
 describe('partitions', () => {
   test.each<[string, Partial<PartitionFacts>, RegExp]>([
     ['no leader', { leader: -1, isr: [] }, /^problem: 1 partition has no leader \(t-0\)/],
-    ['too few in-sync replicas', { isr: [1] }, /^problem: 1 partition rejects writes with acks=all \(t-0\): brokers 2, 3 are out of sync; .* which is 2$/],
-    ['just enough in-sync replicas', { isr: [1, 2] }, /^problem: 1 partition is under-replicated \(t-0\): .*1 partition would reject acks=all after the next failure$/],
+    [
+      'too few in-sync replicas',
+      { isr: [1] },
+      /^problem: 1 partition rejects writes with acks=all \(t-0\): brokers 2, 3 are out of sync; .* which is 2$/
+    ],
+    [
+      'just enough in-sync replicas',
+      { isr: [1, 2] },
+      /^problem: 1 partition is under-replicated \(t-0\): .*1 partition would reject acks=all after the next failure$/
+    ],
     ['no spare replica', { minIsr: 3 }, /^remark: 1 partition has no replica beyond min.insync.replicas \(t-0\)$/],
-    ['one replica', { replicas: [1], isr: [1], required: 1, minIsr: 1 }, /^remark: 1 partition has a single replica \(t-0\)$/],
+    [
+      'one replica',
+      { replicas: [1], isr: [1], required: 1, minIsr: 1 },
+      /^remark: 1 partition has a single replica \(t-0\)$/
+    ],
     ['a leader other than the preferred one', { leader: 2 }, /^remark: 1 partition is not led by the preferred replica/]
   ])('reports a partition with %s', (_, change, expected) => {
     expect(reported(withPartition(change))).toEqual([expect.stringMatching(expected)])
@@ -171,7 +249,15 @@ describe('partitions', () => {
 describe('reassignments', () => {
   const copy: Copy = { broker: 4, state: 'copying', bytes: 40, totalBytes: 100, bytesPerSecond: 10, secondsLeft: 6 }
   const move = (partition: number, change: Partial<Copy> = {}): MoveProgress => ({
-    topic: 't', partition, replicas: [4, 2, 1], adding: [4], removing: [1], leader: 1, isr: [1, 2], copies: [{ ...copy, ...change }], secondsLeft: null
+    topic: 't',
+    partition,
+    replicas: [4, 2, 1],
+    adding: [4],
+    removing: [1],
+    leader: 1,
+    isr: [1, 2],
+    copies: [{ ...copy, ...change }],
+    secondsLeft: null
   })
   const drain: DrainStatus = { broker: 3, state: 'draining', up: true, replicas: 2, bytes: 9, moving: 1, stuck: [] }
   const of = (moves: MoveProgress[], ...drains: DrainStatus[]) => ({ moves: { value: { moves, drains } } })
@@ -188,12 +274,16 @@ describe('reassignments', () => {
     expect(reported(of([move(0, { state: 'down' }), move(1, { state: 'down' })]))).toEqual([
       'problem: broker 4 is down, which blocks the reassignment of 2 partitions (t-0, t-1)'
     ])
-    expect(reported(of([move(0, { bytesPerSecond: null })]))).toEqual(['remark: broker 4 made no progress copying 1 partition (t-0)'])
+    expect(reported(of([move(0, { bytesPerSecond: null })]))).toEqual([
+      'remark: broker 4 made no progress copying 1 partition (t-0)'
+    ])
   })
 
   test('reports a stuck drain, and a drained broker that was never removed', () => {
     const stuck = [{ topic: 't', partition: 0, reason: 't-0 fits nowhere' }]
-    expect(reported(of([], { ...drain, stuck }))).toEqual(['problem: 1 replica cannot be moved off broker 3: t-0 fits nowhere'])
+    expect(reported(of([], { ...drain, stuck }))).toEqual([
+      'problem: 1 replica cannot be moved off broker 3: t-0 fits nowhere'
+    ])
     expect(reported(of([], { ...drain, state: 'drained', replicas: 0 }))).toEqual(['remark: broker 3 is drained'])
   })
 })
@@ -202,7 +292,12 @@ describe('quorum', () => {
   const silent = { lastFetchMs: nowMs - 5001 }
 
   test('reports silent and lagging voters', () => {
-    const members = [member(1), member(2, silent), member(3, { lag: 1500 }), member(4, { lag: 2 ** 40, logEndOffset: 1 })]
+    const members = [
+      member(1),
+      member(2, silent),
+      member(3, { lag: 1500 }),
+      member(4, { lag: 2 ** 40, logEndOffset: 1 })
+    ]
     expect(reported(withQuorum(...members, member(5, { lag: 1000, lastFetchMs: nowMs - 5000 })))).toEqual([
       'problem: voter 2 is silent',
       'problem: node 3 is 1,500 metadata entries behind',
@@ -212,12 +307,18 @@ describe('quorum', () => {
 
   test('treats a silent voter as critical if no other voter may fail', () => {
     expect(findings(withQuorum(member(1), member(2), member(3, silent)))).toMatchObject([
-      { severity: 'critical', what: 'one more failure will stop the quorum: voter 3 is silent', sinceMs: silent.lastFetchMs }
+      {
+        severity: 'critical',
+        what: 'one more failure will stop the quorum: voter 3 is silent',
+        sinceMs: silent.lastFetchMs
+      }
     ])
   })
 
   test('remarks on an even number of voters', () => {
-    expect(reported(withQuorum(member(1), member(2)))).toEqual([expect.stringMatching(/^remark: the quorum has 2 voters/)])
+    expect(reported(withQuorum(member(1), member(2)))).toEqual([
+      expect.stringMatching(/^remark: the quorum has 2 voters/)
+    ])
   })
 
   test('reports a missing leader, and then does not trust the state of the partitions', () => {
@@ -284,7 +385,11 @@ describe('groups', () => {
 
 test('an open transaction is reported only if it hangs', () => {
   const holds = [{ topic: 'orders', partition: 1 }]
-  const of = (hanging: boolean) => ({ transactions: { value: { items: [{ startMs: nowMs - 4000, hanging, holds }], missing: [] } } })
+  const of = (hanging: boolean) => ({
+    transactions: { value: { items: [{ startMs: nowMs - 4000, hanging, holds }], missing: [] } }
+  })
   expect(check('transactions', of(false))).toMatchObject({ summary: '1 open, the oldest for 4 s', findings: [] })
-  expect(reported(of(true))).toEqual([expect.stringMatching(/^remark: 1 open transaction blocks 1 partition \(orders-1\)/)])
+  expect(reported(of(true))).toEqual([
+    expect.stringMatching(/^remark: 1 open transaction blocks 1 partition \(orders-1\)/)
+  ])
 })

@@ -1,6 +1,6 @@
 import type { BrokerFacts, BrokerProbe, BrokerVitals, Facts, PartitionFacts } from '../../src/health/facts.ts'
 import type { History, SeriesName } from '../../src/health/history.ts'
-import type { QuorumState } from '../../src/quorum-state.ts'
+import type { QuorumState } from '../../src/brokers/quorum-state.ts'
 
 export const nowMs = 1_700_000_000_000
 export const GIB = 2 ** 30
@@ -8,11 +8,27 @@ export const GIB = 2 ** 30
 export const dir = { path: '/data', offline: false, usableBytes: 50 * GIB, totalBytes: 99 * GIB }
 
 export const probe = (change: Partial<BrokerProbe> = {}): Pick<BrokerFacts, 'probe'> => ({
-  probe: { value: { clusterId: 'c', liveBrokers: [1, 2, 3], apis: 'v1', dirs: [dir], hasOpenNodePort: false, isTiered: false, ...change } }
+  probe: {
+    value: {
+      clusterId: 'c',
+      liveBrokers: [1, 2, 3],
+      apis: 'v1',
+      dirs: [dir],
+      hasOpenNodePort: false,
+      isTiered: false,
+      ...change
+    }
+  }
 })
 
 export const broker = (id: number, change: Partial<BrokerFacts> = {}): BrokerFacts => ({
-  id, host: 'h', port: 9000 + id, rack: null, fenced: false, ...probe(), ...change
+  id,
+  host: 'h',
+  port: 9000 + id,
+  rack: null,
+  fenced: false,
+  ...probe(),
+  ...change
 })
 
 export const vitals = (id: number, change: Partial<BrokerVitals> = {}): BrokerVitals => ({
@@ -51,11 +67,17 @@ export const withQuorum = (...members: Member[]): Pick<Facts, 'quorum'> => ({
 })
 
 export const withPartition = (change: Partial<PartitionFacts> = {}): Pick<Facts, 'partitions'> => ({
-  partitions: { value: [{ topic: 't', partition: 0, leader: 1, replicas: [1, 2, 3], isr: [1, 2, 3], required: 3, minIsr: 2, ...change }] }
+  partitions: {
+    value: [
+      { topic: 't', partition: 0, leader: 1, replicas: [1, 2, 3], isr: [1, 2, 3], required: 3, minIsr: 2, ...change }
+    ]
+  }
 })
 
 /** Changes broker 1. */
-export const withBroker = (change: Partial<BrokerFacts>): Pick<Facts, 'brokers'> => ({ brokers: [broker(1, change), broker(2), broker(3)] })
+export const withBroker = (change: Partial<BrokerFacts>): Pick<Facts, 'brokers'> => ({
+  brokers: [broker(1, change), broker(2), broker(3)]
+})
 
 /** Changes the vitals of broker 1. */
 export const withVitals = (change: Partial<BrokerVitals>): Pick<Facts, 'vitals'> => ({
@@ -81,7 +103,10 @@ export const facts = (change: Partial<Facts> = {}): Facts => ({
 /** Builds a history. Each series is a function of the sample's age in minutes. */
 export function past(series: Partial<Record<SeriesName, (ago: number) => number>>, minutes = 60): { history: History } {
   const timesMs = Array.from({ length: minutes * 6 }, (_, index) => nowMs - index * 10_000).toReversed()
-  const entries = Object.entries(series).map(([name, valueAt]) => [name, timesMs.map((ms) => valueAt!((nowMs - ms) / 60_000))])
+  const entries = Object.entries(series).map(([name, valueAt]) => [
+    name,
+    timesMs.map((ms) => valueAt!((nowMs - ms) / 60_000))
+  ])
   return { history: { timesMs, series: Object.fromEntries(entries) } }
 }
 

@@ -8,7 +8,8 @@ import { causeAndTodo } from '../../src/tier/troubles.ts'
 import { judgeTier } from '../../src/why/why-tier.ts'
 import { facts } from '../health/support.ts'
 
-const findingsOf = (reports: TierReports) => evaluate(facts({ tier: tierFacts(reports) })).flatMap(({ findings }) => findings)
+const findingsOf = (reports: TierReports) =>
+  evaluate(facts({ tier: tierFacts(reports) })).flatMap(({ findings }) => findings)
 
 const atMs = 10_000_000
 const well: LeaderTier = {
@@ -66,15 +67,18 @@ test.each([
   [waiting(31), [/^uploads are behind in 1 tiered partition \(orders-0\): .*too slowly/]],
   [waiting(31, 'uncommitted'), [/a transaction is still open/]]
 ])('a backlog is a problem after half an hour (%#)', (report, expected) => {
-  expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(
-    expected.map((text) => expect.stringMatching(text))
-  )
+  expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(expected.map((text) => expect.stringMatching(text)))
 })
 
 test('the health check reports each cause once, for all partitions and all brokers', () => {
   const withoutBucket = [1, 2].map((broker) => ({ broker, message: 'it does not exist. Create it' }))
   expect(findingsOf({ ...told(full(0, 2), full(1, 3)), withoutBucket })).toMatchObject([
-    { level: 'problem', what: 'uploads fail in 2 tiered partitions (orders-0, orders-1): it is full (507)', todo: 'raise its quota', sinceMs: facts().nowMs - 180_000 },
+    {
+      level: 'problem',
+      what: 'uploads fail in 2 tiered partitions (orders-0, orders-1): it is full (507)',
+      todo: 'raise its quota',
+      sinceMs: facts().nowMs - 180_000
+    },
     { level: 'problem', what: 'brokers 1, 2 cannot use the bucket: it does not exist', todo: 'create it' }
   ])
 })

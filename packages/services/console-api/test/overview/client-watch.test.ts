@@ -1,7 +1,11 @@
 import { expect, test } from '@jest/globals'
 import { LagTrend } from '../../src/overview/client-watch.ts'
 
-test.each([[1500, 500], [1000, 0], [900, -100]])('a lag that changes from 1000 to %i has a growth of %i', (lag, growth) => {
+test.each([
+  [1500, 500],
+  [1000, 0],
+  [900, -100]
+])('a lag that changes from 1000 to %i has a growth of %i', (lag, growth) => {
   const group = { id: 'billing', state: 'Stable', lag: 1000, lagSeconds: 240, worst: null }
   const trend = new LagTrend()
   trend.add([group], 0)

@@ -5,14 +5,24 @@ import { healthView, type Sightings } from '../../src/overview/overview.ts'
 test('a finding without a known start is pending for a minute after it is first seen, and again after a gap', () => {
   const seen: Sightings = new Map()
   const lagging = withVitals({ followerLags: [['2', 200_000]] })
-  const views = [0, 30, 60, 200].map((seconds) => healthView(facts({ ...lagging, nowMs: nowMs + seconds * 1000 }), seen))
-  expect(views.map(({ problems }) => problems)).toMatchObject([[], [], [{ firstSeenMs: nowMs, sinceMs: undefined }], []])
+  const views = [0, 30, 60, 200].map((seconds) =>
+    healthView(facts({ ...lagging, nowMs: nowMs + seconds * 1000 }), seen)
+  )
+  expect(views.map(({ problems }) => problems)).toMatchObject([
+    [],
+    [],
+    [{ firstSeenMs: nowMs, sinceMs: undefined }],
+    []
+  ])
   expect(views.map(({ remarks }) => remarks.length)).toEqual([1, 1, 0, 1])
 })
 
 test('problems are listed worst first, and their checks are not listed as passed', () => {
   const down = withBroker({ fenced: true, probe: { failure: 'nothing listens' } })
-  const { problems, checks } = healthView(facts({ ...down, ...withPartition({ leader: -1 }), groups: { failure: 'timed out' } }), new Map())
+  const { problems, checks } = healthView(
+    facts({ ...down, ...withPartition({ leader: -1 }), groups: { failure: 'timed out' } }),
+    new Map()
+  )
   expect(problems.map(({ condition }) => condition)).toEqual(['offline-partitions', 'broker-down'])
   expect(checks.filter(({ name }) => ['brokers', 'partitions', 'quorum', 'groups'].includes(name))).toEqual([
     { name: 'quorum', state: 'passed', text: 'leader 1, 3 voters, 1 may fail' },
