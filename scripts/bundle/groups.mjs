@@ -7,7 +7,7 @@ const core = compiled(
   '(?:base|config|protocol|log)/',
   'tls/(?!jks|pkcs12)',
   'metadata/(?:acls|balance/copy-bytes)',
-  'migrate/(?:marker|io/(?:start|markers|gregor-folder|scan-file))',
+  'migrate/(?:marker|io/(?:start|markers|gregor-directory|scan-file))',
   'kafka-api/network/log-limiter',
   'server/config',
   'server/io/(?:avoid-node-abort|collect-garbage|node-ports)',

@@ -1,8 +1,8 @@
 import { MigrationRefused } from './refusal.ts'
 
-/** What the checks have found. All of them run, so that one try shows everything that is to be done. */
+/** Collects the results of all checks, so that a single run reports everything that needs fixing. */
 export class Findings {
-  /** What will be different, but stands not in the way. */
+  /** Differences that the operator should know about, but that do not block the migration. */
   readonly notes: string[] = []
   readonly #obstacles: string[] = []
 
@@ -21,8 +21,8 @@ export class Findings {
 
 const NAMES_MAX = 3
 
-/** `a, b, c and 7 more` */
-export function someOf(names: readonly (string | number)[]): string {
+/** Formats a list as `a, b, c and 7 more`. */
+export function abbreviatedList(names: readonly (string | number)[]): string {
   const more = names.length - NAMES_MAX
   return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
 }

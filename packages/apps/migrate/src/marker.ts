@@ -1,50 +1,54 @@
 import { join, resolve } from 'node:path'
 
-/** In each folder that `gregor migrate` builds. */
+/** Written to each directory that `gregor migrate` builds. */
 export const MARKER_FILE = 'from-kafka.json'
-/** Beside the marker of a controller's metadata folder: Kafka's metadata, as a batch of Gregor's records. */
+/** Kafka's metadata as a batch of Gregor records. Stored next to the marker in a controller's metadata directory. */
 export const RECORDS_FILE = 'from-kafka.metadata'
-/** In the metadata directory, until the check of the first start is finished: what Kafka's files hold. */
+/** The inventory of Kafka's files. Kept in the metadata directory until the first-start check has finished. */
 export const INVENTORY_FILE = 'from-kafka.inventory.json'
-/** Beside it: the result of that check. */
+/** The result of the first-start check, stored next to the inventory. */
 export const CHECK_FILE = 'from-kafka.check.json'
-export const KAFKA_METADATA_FOLDER = '__cluster_metadata-0'
+export const KAFKA_METADATA_DIRECTORY = '__cluster_metadata-0'
 
 /**
- * Gregor's directory inside one of Kafka. Kafka does not start if a log dir has a subdirectory that is not named like a
- * partition. It reads this name as a copy of its metadata log, which it neither loads nor deletes.
+ * Name of a Gregor directory nested inside a Kafka directory. Kafka refuses to start if a log directory has a
+ * subdirectory that is not named like a partition. It treats this name as a copy of its metadata log, which it neither
+ * loads nor deletes.
  */
-export const INSIDE_FOLDER = `${KAFKA_METADATA_FOLDER}.gregor-future`
+export const NESTED_DIRECTORY = `${KAFKA_METADATA_DIRECTORY}.gregor-future`
 
-export const folderBeside = (kafkaFolder: string): string => `${resolve(kafkaFolder)}-gregor`
-export const folderInside = (kafkaFolder: string): string => join(resolve(kafkaFolder), INSIDE_FOLDER)
+export const siblingDirectory = (kafkaDirectory: string): string => `${resolve(kafkaDirectory)}-gregor`
+export const nestedDirectory = (kafkaDirectory: string): string => join(resolve(kafkaDirectory), NESTED_DIRECTORY)
 
-/** A linked segment to which Kafka appends when it runs again. */
+/** A hard-linked segment that Kafka appends to if it is started again. */
 export interface BorrowedSegment {
-  /** Within the log dir. */
+  /** Path relative to the log directory. */
   readonly path: string
-  /** What belongs to Gregor. */
+  /** Length of the part of the file that belongs to Gregor. */
   readonly bytes: number
   readonly endOffset: number
   readonly inode: string
 }
 
-/** Where a node comes from. */
+/** Describes the Kafka node that this node was migrated from. */
 export interface Origin {
   readonly kafkaMetadataDir: string
   /** Name and size of the last file of Kafka's metadata log, which change as soon as Kafka runs again. */
   readonly kafkaLogEnd: string
-  /** How many folders were built. */
+  /** Number of directories that were built. */
   readonly folders: number
-  /** Of a broker: its last run. */
+  /** The broker's last run under Kafka. Set only on brokers. */
   readonly run?: { readonly incarnationId: string; readonly wasKilled: boolean } | undefined
-  /** Of a controller: where its metadata log ended. */
+  /** The end of Kafka's metadata log. Set only on controllers. */
   readonly position?: { readonly epoch: number; readonly endOffset: number } | undefined
   /** `host:port` of the voters of a dynamic quorum (KIP-853). */
   readonly voters: readonly string[]
 }
 
-/** It is written first without `origin`. The marker of the metadata folder gets it last, when everything else is durable. */
+/**
+ * The marker is first written without `origin`. The metadata directory's marker gets `origin` last, once everything
+ * else is durable.
+ */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

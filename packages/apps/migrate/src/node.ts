@@ -1,6 +1,6 @@
 import type { BrokerConfig, BrokerConfigValues } from '@gregor/config'
 
-/** A node of Apache Kafka, as its `server.properties` describes it. */
+/** An Apache Kafka node, as described by its `server.properties`. */
 export interface KafkaNode {
   readonly nodeId: number
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
@@ -10,7 +10,7 @@ export interface KafkaNode {
   readonly broker: Pick<BrokerConfig, 'explicit'>
 }
 
-/** The folders that Kafka has used, that of the metadata log first. */
-export function kafkaFoldersOf({ roles, logDirs, metadataDir }: KafkaNode): string[] {
+/** Returns the directories that Kafka used, starting with the metadata directory. */
+export function kafkaDirectoriesOf({ roles, logDirs, metadataDir }: KafkaNode): string[] {
   return [...new Set([metadataDir, ...(roles.broker ? logDirs : [])])]
 }

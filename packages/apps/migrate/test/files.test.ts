@@ -17,9 +17,9 @@ import { silentLogger } from '@gregor/base'
 import { nodeFileSystem, nodeFolderLocks, offsetFileName, parseOffsetCheckpoint } from '@gregor/log'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { folderChecksums } from '../../../../test/support/folder-checksums.ts'
-import { openTakenOver, settingsAfterMigration } from '../src/io/start.ts'
+import { openMigrated, settingsAfterMigration } from '../src/io/start.ts'
 import { Host } from './support/host.ts'
-import { batchOf, type FolderSpec, type LogSpec, writeKafkaFolder } from './support/kafka-folder.ts'
+import { batchOf, type FolderSpec, type LogSpec, writeKafkaFolder } from './support/kafka-directory.ts'
 import * as kafka from './support/kafka-records.ts'
 
 const host = new Host()
@@ -42,10 +42,10 @@ const checkpoint = async (name: string) =>
 const kafkaRuns = () => appendFile(metadataLog(), batchOf(5, kafka.record(20, 0)))
 const gregorRuns = () => appendFile(host.path('data-gregor', 'meta.properties'), 'gregor.quorum.member=true\n')
 const start = () =>
-  openTakenOver({ logDirs: [host.path('data-gregor')], metadataDir: host.path('data-gregor') }, silentLogger)
+  openMigrated({ logDirs: [host.path('data-gregor')], metadataDir: host.path('data-gregor') }, silentLogger)
 
 describe('the files of a log', () => {
-  test("are linked if they are closed, and Kafka's folder stays as it was", async () => {
+  test("are linked if they are closed, and Kafka's directory is unchanged", async () => {
     await withLog({ logStartOffset: 1 })
     const before = await folderChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('of a killed Kafka are copied from the recovery point on, without indexes, and will be checked', async () => {
+  test('are copied from the recovery point without indexes and marked for recovery if Kafka was killed', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -86,14 +86,14 @@ describe('the files of a log', () => {
     expect([await checkpoint('recovery-point-offset-checkpoint'), (await start())?.run?.wasKilled]).toEqual([2, true])
   })
 
-  test('have no producer snapshot that Gregor would take for the end of the log', async () => {
+  test('omit a producer snapshot that Gregor would mistake for the end of the log', async () => {
     await withLog()
     for (const offset of [5, 7]) await writeFile(inLog(offset, '.snapshot'), 'producers')
     await host.migrate()
     expect(await host.files('t-0', '.snapshot')).toEqual(['2.snapshot linked', '4.snapshot own', '6.snapshot own'])
   })
 
-  test('do not include what compaction and deletion have left, nor do the folders', async () => {
+  test('omit files and directories left over from compaction and deletion', async () => {
     await withLog()
     for (const suffix of ['.log.cleaned', '.log.swap', '.log.deleted', '.index.deleted'])
       await writeFile(inLog(0, suffix), 'x')
@@ -107,7 +107,7 @@ describe('the files of a log', () => {
 })
 
 describe('100 GiB in segments of 1 GiB', () => {
-  test('are linked, also the last segments, behind which Gregor begins new ones', async () => {
+  test('are all linked, and Gregor starts a new segment after each active one', async () => {
     const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
     const logs = Object.fromEntries(
       names.map((name) => [name, { segments: segments.slice(0, 2), holeBytes: gibibyte }])
@@ -123,7 +123,7 @@ describe('100 GiB in segments of 1 GiB', () => {
     expect(await host.files('t7-0', '.index')).toEqual(['0.index linked', '2.index own'])
   })
 
-  test("and what Kafka appends to one later is not part of Gregor's log", async () => {
+  test("exclude from Gregor's log any records that Kafka appends later", async () => {
     await withLog({ segments: [['a', 'b']], holeBytes: gibibyte / 4 })
     await host.migrate()
     const { size } = await stat(inLog(0, '.log'))
@@ -140,8 +140,8 @@ describe('100 GiB in segments of 1 GiB', () => {
   })
 })
 
-describe('folders', () => {
-  test("of each log dir and of the metadata log get one beside them, which Kafka's file leads to", async () => {
+describe("Gregor's directories", () => {
+  test("are created next to each Kafka directory and found through Kafka's config file", async () => {
     const [logDirs, metadataDir] = [[host.path('a'), host.path('b')], host.path('data')]
     await host.kafka(metadata)
     await writeKafkaFolder(logDirs[0]!, {})
@@ -151,10 +151,10 @@ describe('folders', () => {
     expect(settings()).toEqual({})
     const { plan } = await host.migrate({ logDirs })
     expect(plan.folders.map(({ replicas }) => replicas)).toEqual([0, 0, 1])
-    // Without one of them Gregor does not start, and does not turn to Kafka's.
+    // If one directory is missing, Gregor refuses to start instead of falling back to Kafka's directory.
     await rm(host.path('b-gregor'), { recursive: true })
     const moved = { logDirs: logDirs.map((dir) => `${dir}-gregor`), metadataDir: `${metadataDir}-gregor` }
-    await expect(openTakenOver(moved, silentLogger)).rejects.toThrow('built 3 directories, but only')
+    await expect(openMigrated(moved, silentLogger)).rejects.toThrow('built 3 directories, but only')
     expect(settings()).toEqual({
       'log.dirs': `${host.path('a-gregor')},${host.path('b-gregor')}`,
       'cordoned.log.dirs': host.path('a-gregor'),
@@ -162,7 +162,7 @@ describe('folders', () => {
     })
   })
 
-  test('of a disk that is added later are the ones that the file names', async () => {
+  test('use the configured path directly for a disk that is added later', async () => {
     await withLog()
     await host.migrate()
     const logDirs = [host.path('data'), host.path('disk')]
@@ -194,7 +194,7 @@ describe('folders', () => {
     expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
   })
 
-  test('come with a note if Gregor would start on them, but have no room for records', async () => {
+  test('are built with a warning if there is enough space to start but not to accept records', async () => {
     await withLog()
     expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
     jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
@@ -210,7 +210,7 @@ describe('folders', () => {
     expect(await readdir(host.folder)).toEqual(['data'])
   })
 
-  test('are gone again when the disk fills up meanwhile', async () => {
+  test('are removed if the disk fills up during the build', async () => {
     await withLog()
     const replaceFile = nodeFileSystem.replaceFile.bind(nodeFileSystem)
     const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
@@ -223,12 +223,12 @@ describe('folders', () => {
   })
 })
 
-describe('a log dir that is the root of a volume', () => {
+describe('a log directory that is a volume root', () => {
   const inside = '__cluster_metadata-0.gregor-future'
   const logDirsInUse = () =>
     settingsAfterMigration({ ...host.node(), cordonedDirs: [], hasVoters: true }).get('log.dirs')
 
-  test("gets Gregor's directory inside, which stays in use after Kafka's files are deleted", async () => {
+  test("gets a nested Gregor directory, which stays in use after Kafka's files are deleted", async () => {
     await withLog()
     await mkdir(host.path('data', 'lost+found'))
     const { plan, notes } = await host.migrate()
@@ -256,7 +256,7 @@ describe('a log dir that is the root of a volume', () => {
     }
   })
 
-  test('keeps a directory beside it that the operator or an earlier release has created', async () => {
+  test('keeps using a sibling directory created by the operator or an earlier release', async () => {
     await withLog()
     await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
     expect((await host.migrate()).notes).toContain('In a container, that must be a volume too')
@@ -264,7 +264,7 @@ describe('a log dir that is the root of a volume', () => {
   })
 })
 
-describe('a dry run while Kafka runs', () => {
+describe('a dry run while Kafka is running', () => {
   async function running(records: readonly Buffer[]): Promise<void> {
     await host.kafka([...metadata, ...records], { logs: { t: { segments, leaderEpoch: 6 } }, ended: 'killed' })
     jest.spyOn(nodeFolderLocks, 'isHeld').mockResolvedValue(true)
@@ -282,13 +282,13 @@ describe('a dry run while Kafka runs', () => {
     expect(await folderChecksums(host.folder)).toEqual(before)
   })
 
-  test('lists all obstacles at once', async () => {
+  test('lists all blocking problems in one run', async () => {
     await running([kafka.config(2, 't', 'remote.storage.enable', 'true')])
     await writeFile(inLog(0, '.log'), Buffer.from(batchOf(0, 'old')).fill(1, 16, 17))
     await expect(host.migrate({ isDryRun: true })).rejects.toThrow(/remote storage[^]*message format v1/)
   })
 
-  test('reads a log again when Kafka has deleted one of its files', async () => {
+  test('rereads a log if Kafka deletes one of its files', async () => {
     await running([])
     const open = nodeFileSystem.open.bind(nodeFileSystem)
     jest.spyOn(nodeFileSystem, 'open').mockImplementation(async (path, mode) => {
@@ -299,30 +299,30 @@ describe('a dry run while Kafka runs', () => {
   })
 })
 
-describe('nothing is changed, and a sentence says why, with', () => {
+describe('the migration explains the problem and changes nothing when it finds', () => {
   const edit = (name: string, text: string) => writeFile(host.path('data', name), text)
   const v1 = Buffer.from(batchOf(0, 'old')).fill(1, 16, 17)
   test.each<[string, () => unknown, string]>([
-    ['a folder that is missing', () => rm(host.path('data'), { recursive: true }), 'the directory does not exist'],
-    ["another node's folder", () => edit('meta.properties', 'version=1\nnode.id=2'), 'belongs to node 2'],
+    ['a missing directory', () => rm(host.path('data'), { recursive: true }), 'the directory does not exist'],
+    ["another node's directory", () => edit('meta.properties', 'version=1\nnode.id=2'), 'belongs to node 2'],
     [
-      'a folder from ZooKeeper',
+      'a directory of a ZooKeeper-based cluster',
       () => edit('meta.properties', 'version=0\nbroker.id=1'),
       'ZooKeeper-based Kafka cluster'
     ],
-    ['a folder of Gregor', () => edit('meta.properties', 'gregor.quorum.member=true'), 'already a Gregor directory'],
+    ['a Gregor directory', () => edit('meta.properties', 'gregor.quorum.member=true'), 'already a Gregor directory'],
     [
-      'a folder that was only formatted',
+      'a directory that was formatted but never used',
       () => rm(host.path('data', '__cluster_metadata-0'), { recursive: true }),
       'Kafka has never run on it'
     ],
     [
-      'a copy from while Kafka ran',
+      'a copy taken while Kafka was running',
       () => rm(host.path('data', '.kafka_cleanshutdown')),
       'copied while Kafka was running'
     ],
     [
-      'logs of an earlier run',
+      'logs from an earlier run',
       () => edit('.kafka_cleanshutdown', '{"brokerEpoch":3}'),
       'closed in broker epoch 3, but the metadata has epoch 11'
     ],
@@ -332,13 +332,17 @@ describe('nothing is changed, and a sentence says why, with', () => {
       'metadata log is truncated or corrupt'
     ],
     [
-      'a wrong byte in it',
+      'a corrupt byte in the metadata log',
       async () => writeFile(metadataLog(), (await readFile(metadataLog())).fill(255, 70, 71)),
       'no valid batch at byte 0'
     ],
-    ['a gap in it', () => appendFile(metadataLog(), batchOf(9, kafka.record(20, 0))), 'offsets 5 to 8 are missing'],
     [
-      'a snapshot without its end',
+      'a gap in the metadata log',
+      () => appendFile(metadataLog(), batchOf(9, kafka.record(20, 0))),
+      'offsets 5 to 8 are missing'
+    ],
+    [
+      'a truncated snapshot',
       () => edit('__cluster_metadata-0/00000000000000000002-0000000001.checkpoint', ''),
       'checkpoint is truncated'
     ],
@@ -347,33 +351,41 @@ describe('nothing is changed, and a sentence says why, with', () => {
       () => withLog({ leaderEpoch: 6 }),
       "The log of t-0 is newer than Kafka's metadata log"
     ],
-    ['a topic that the metadata lacks', () => withLog({}, { logs: { u: { segments } } }), 'The log of u-0 is newer'],
     [
-      'a replica that is missing',
+      'a topic that is missing from the metadata',
+      () => withLog({}, { logs: { u: { segments } } }),
+      'The log of u-0 is newer'
+    ],
+    [
+      'a missing replica',
       () => rm(host.path('data', 't-0'), { recursive: true }),
       'this broker has all records of t-0'
     ],
-    ['a segment that is missing', () => rm(inLog(4, '.log')), 'shorter than it was when Kafka stopped'],
-    ['a segment that is torn', () => appendFile(inLog(4, '.log'), 'torn'), 'although Kafka shut down cleanly'],
+    ['a missing segment', () => rm(inLog(4, '.log')), 'shorter than it was when Kafka stopped'],
+    ['a torn segment', () => appendFile(inLog(4, '.log'), 'torn'), 'although Kafka shut down cleanly'],
     [
       'a damaged checkpoint',
       () => edit('log-start-offset-checkpoint', '0\n7\n'),
       'log-start-offset-checkpoint is damaged'
     ],
     [
-      'a compaction that is half done',
+      'an unfinished compaction',
       () => rename(inLog(0, '.log'), inLog(0, '.log.swap')),
       'replacing compacted segments of t-0'
     ],
-    ['records of an old format', () => writeFile(inLog(0, '.log'), v1), 'message format v1'],
+    ['records in an old message format', () => writeFile(inLog(0, '.log'), v1), 'message format v1'],
     [
-      'other files in the place of Gregor',
+      "unrelated files in Gregor's directory",
       () => mkdir(host.path('data-gregor', 'mine'), { recursive: true }),
       'contains other files'
     ],
-    ['no room', () => jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(1024), 'but the disk has 1.0 KiB'],
     [
-      'a Kafka that runs',
+      'too little disk space',
+      () => jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(1024),
+      'but the disk has 1.0 KiB'
+    ],
+    [
+      'that Kafka is running',
       () => jest.spyOn(nodeFolderLocks, 'isHeld').mockResolvedValue(true) && edit('.lock', ''),
       'Kafka is still running'
     ]
@@ -383,13 +395,13 @@ describe('nothing is changed, and a sentence says why, with', () => {
     expect(await host.refusal()).toContain(reason)
   })
 
-  test('a copy by hard links from while Kafka ran', async () => {
+  test('a hard-linked copy taken while Kafka was running', async () => {
     await withLog({}, { ended: 'killed' })
     await link(metadataLog(), host.path('original'))
     expect(await host.refusal()).toContain('copied while Kafka was running')
   })
 
-  test('a replica in two log dirs', async () => {
+  test('the same replica in two log directories', async () => {
     await withLog()
     await writeKafkaFolder(host.path('b'), { logs: { t: { segments } } })
     expect(await host.refusal({ logDirs: [host.path('data'), host.path('b')] })).toContain(
@@ -398,7 +410,7 @@ describe('nothing is changed, and a sentence says why, with', () => {
   })
 })
 
-describe('a second try', () => {
+describe('a repeated migration', () => {
   async function again(meanwhile: () => Promise<unknown>) {
     await withLog()
     await host.migrate()
@@ -409,13 +421,13 @@ describe('a second try', () => {
   test.each([
     ['already built', async () => {}],
     ['in use', gregorRuns]
-  ])('changes nothing that is %s', async (outcome, meanwhile) => {
+  ])('changes nothing if the directories are %s', async (outcome, meanwhile) => {
     const before = await again(meanwhile)
     expect(await host.migrate()).toMatchObject({ outcome })
     expect(await folderChecksums(host.folder)).toEqual(before)
   })
 
-  test('builds anew what was interrupted, on which Gregor does not start', async () => {
+  test('rebuilds an interrupted build, which Gregor refuses to start on', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )
@@ -424,19 +436,19 @@ describe('a second try', () => {
     expect(await host.files('t-0', '.log')).toHaveLength(3)
   })
 
-  test('builds anew when only Kafka has run since, and until then Gregor does not start', async () => {
+  test('rebuilds if only Kafka has run since, and Gregor refuses to start until then', async () => {
     await again(kafkaRuns)
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')
     expect((await start())?.metadata).toMatchObject({ endOffset: 6 })
   })
 
-  test('builds again what an earlier release has built but not used', async () => {
+  test('rebuilds directories that an earlier release built but never used', async () => {
     await again(() => rm(host.path('data-gregor', 'from-kafka.check.json')))
     expect(await host.migrate()).toMatchObject({ outcome: 'built', notes: expect.stringContaining('earlier version') })
   })
 
-  test('is refused when both have run', async () => {
+  test('is rejected if both Kafka and Gregor have run', async () => {
     await again(() => Promise.all([kafkaRuns(), gregorRuns()]))
     expect(await host.refusal()).toContain('Records written only to Gregor would be lost')
   })

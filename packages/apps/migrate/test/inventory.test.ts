@@ -32,7 +32,7 @@ async function withRecords(records: readonly Stored[]): Promise<void> {
 const dryRun = () => host.migrate({ isDryRun: true })
 
 describe('gregor migrate', () => {
-  test("prints how many groups, offsets, transactions, ACLs and logs Kafka's files hold", async () => {
+  test("prints the number of groups, offsets, transactions, ACLs and logs in Kafka's files", async () => {
     await withRecords([
       ...manyNames('group', 300).flatMap((group) => [offset(group, 1), offset(group, 2)]),
       ...manyNames('modern', 100).flatMap((group) => consumerGroup(group)),
@@ -45,14 +45,14 @@ describe('gregor migrate', () => {
     expect(notes).not.toContain('not checked')
   })
 
-  test('refuses a record that the coordinator would skip, unless a later one replaces it', async () => {
+  test('rejects a record that the coordinator would skip, unless a later record replaces it', async () => {
     await withRecords([...consumerGroup('lost', 9), ...consumerGroup('replaced', 9), ...consumerGroup('replaced')])
     expect(await host.refusal()).toMatch(
       /^Gregor cannot read records of lost\. The first is at offset 0 of __consumer_/
     )
   })
 
-  test('refuses a damaged batch in the middle of an internal topic', async () => {
+  test('rejects a damaged batch in the middle of an internal topic', async () => {
     await withRecords([offset('g', 1), offset('g', 2)])
     const segment = segmentOf(host.path('data'), offset('g', 1))
     const bytes = await readFile(segment)
@@ -63,7 +63,7 @@ describe('gregor migrate', () => {
     expect(await host.refusal()).toContain(`${segment} has no valid batch at byte 0`)
   })
 
-  test('names the records that it leaves behind', async () => {
+  test('lists the records that it does not migrate', async () => {
     const value = Buffer.alloc(8)
     await withRecords([
       stored('words', { key: keyOf(17, 'words'), value }),
@@ -76,7 +76,7 @@ describe('gregor migrate', () => {
     expect(plan.found.offsets).toBe(0)
   })
 
-  test("refuses, and removes what it has built, if a new log differs from Kafka's", async () => {
+  test("fails and removes the new directories if a new log differs from Kafka's", async () => {
     await host.kafka([kafka.topic('t'), kafka.partition('t', [1])], { logs: { t: { segments: [['a']] } } })
     const replaceFile = nodeFileSystem.replaceFile.bind(nodeFileSystem)
     jest.spyOn(nodeFileSystem, 'replaceFile').mockImplementation(async (path, content) => {
@@ -87,7 +87,7 @@ describe('gregor migrate', () => {
   })
 })
 
-test('the check places keys as the coordinators do, also for the smallest hash', () => {
+test('the check maps keys to the same partitions as the coordinators, even for the minimum hash code', () => {
   const keys = ['polygenelubricants', 'ü😀', ...manyNames('group', 500)]
   expect(keys.map((key) => kafkaPartitionOf(key, 50))).toEqual(keys.map((key) => partitionFor(key, 50)))
 })
@@ -98,10 +98,10 @@ describe('the inventory of an offset', () => {
     ['is empty after a tombstone', [offset('g', 1), offset('g', null)], []],
     ['has the value of a committed transaction', [offset('g', 1), offset('g', 2, 7), commit], [['2', undefined]]],
     ['ignores an aborted transaction', [offset('g', 1), offset('g', 2, 7), abort], [['1', undefined]]],
-    ['allows the value of an open transaction', [offset('g', 1), offset('g', 2, 7)], [['1', ['2']]]],
-    ['prefers a later plain commit', [offset('g', 2, 7), offset('g', 3), commit], [['3', undefined]]],
+    ['also accepts the value of an open transaction', [offset('g', 1), offset('g', 2, 7)], [['1', ['2']]]],
+    ['prefers a later non-transactional commit', [offset('g', 2, 7), offset('g', 3), commit], [['3', undefined]]],
     [
-      'prefers the later of two transactions, whichever ends last',
+      'prefers the later write of two transactions, regardless of which ends last',
       [offset('g', 2, 7), offset('g', 3, 8), endOfTransaction('g', 8, 'COMMIT'), commit],
       [['3', undefined]]
     ]

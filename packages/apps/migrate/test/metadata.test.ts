@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { describe, expect, test } from '@jest/globals'
 import { Host } from './support/host.ts'
-import { clusterId } from './support/kafka-folder.ts'
+import { clusterId } from './support/kafka-directory.ts'
 import * as kafka from './support/kafka-records.ts'
 
 const host = new Host()
@@ -27,7 +27,7 @@ async function refusal(...records: Buffer[]): Promise<string> {
   return host.refusal()
 }
 
-/** Of a topic that has no replica on this host. */
+/** Returns the imported partition state of a topic that has no replica on this host. */
 async function stateAfter(...records: Buffer[]): Promise<string> {
   const { image } = await imported(kafka.topic('t'), ...records)
   const { leader, isr, elr, lastKnownElr, leaderEpoch, partitionEpoch } = image.topicByName('t')!.partitions[0]!
@@ -36,7 +36,7 @@ async function stateAfter(...records: Buffer[]): Promise<string> {
 }
 
 describe("Kafka's metadata", () => {
-  test('keeps its ids, and no producer id is given twice', async () => {
+  test('keeps its ids, and never reuses a producer id', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2]),
@@ -48,7 +48,7 @@ describe("Kafka's metadata", () => {
     expect(image.brokers.get(BrokerId(2))).toMatchObject({ rack: 'rack-2', fenced: true })
   })
 
-  test('is the newest snapshot and the log behind it', async () => {
+  test('is read from the newest snapshot and the log after it', async () => {
     const snapshot = [
       kafka.broker(1),
       kafka.topic('old'),
@@ -62,7 +62,7 @@ describe("Kafka's metadata", () => {
     expect(image.configOverrides(TOPIC, 'old').size).toBe(0)
   })
 
-  test('has a transaction only if it has ended', async () => {
+  test('includes a metadata transaction only if it has ended', async () => {
     const [begin, end, abort] = [23, 24, 25].map((key) => kafka.record(key, 0)) as [Buffer, Buffer, Buffer]
     const { image } = await imported(
       begin,
@@ -78,7 +78,7 @@ describe("Kafka's metadata", () => {
     expect([...image.topics.values()].map(({ name }) => name)).toEqual(['a', 'c'])
   })
 
-  test('has ACLs, users, quotas and tokens, without those that were removed', async () => {
+  test('includes ACLs, users, quotas and tokens, except those that were removed', async () => {
     const acls = [kafka.acl('alice'), kafka.acl('bob'), kafka.removeAcl('bob')]
     const quotas = [kafka.quota(null, 5), kafka.quota('bob', 6), kafka.quota('bob', undefined)]
     const { image } = await imported(...acls, ...quotas, kafka.credential('alice'), kafka.token('id'))
@@ -93,7 +93,7 @@ describe("Kafka's metadata", () => {
     ])
   })
 
-  test('keeps the levels on which clients depend, and warns of streams groups', async () => {
+  test('keeps the feature levels that clients depend on, and warns about streams groups', async () => {
     const { image, notes } = await imported(
       kafka.feature('metadata.version', 21),
       kafka.feature('share.version', 1),
@@ -117,25 +117,25 @@ describe("Kafka's metadata", () => {
     ],
     ['an unknown feature', kafka.feature('magic.version', 1), 'magic.version 1'],
     ['an unknown record', kafka.record(77, 0), 'type 77, version 0, which is newer'],
-    ['a newer version of a record', kafka.record(2, 1), 'type 2, version 1'],
-    ['a record that ends too early', kafka.record(2, 0), 'has a record that cannot be read'],
+    ['a newer record version', kafka.record(2, 1), 'type 2, version 1'],
+    ['a truncated record', kafka.record(2, 0), 'has a record that cannot be read'],
     [
-      'a move from ZooKeeper that is not finished',
+      'an unfinished ZooKeeper migration',
       kafka.record(21, 0, (writer) => writer.int8(1)),
       'still depends on ZooKeeper'
     ],
-    ['an ACL for an invalid range of addresses', kafka.acl('eve', '10.0.0.0/88'), 'ranges 10.0.0.0/88']
-  ])('is refused with %s', async (_, record, reason) => {
+    ['an ACL with an invalid address range', kafka.acl('eve', '10.0.0.0/88'), 'ranges 10.0.0.0/88']
+  ])('is rejected if it contains %s', async (_, record, reason) => {
     expect(await refusal(record)).toContain(reason)
   })
 })
 
-describe('a partition waits for the replica with the longest log', () => {
-  test('which is its leader', async () => {
+describe('an imported partition', () => {
+  test('waits for its leader', async () => {
     expect(await stateAfter(kafka.partition('t', [2, 3], { leader: 3 }))).toBe('waits for 3 of 2,3, epochs 6 8')
   })
 
-  test('or its last leader, when the brokers have stopped one after the other', async () => {
+  test('waits for its last leader if the brokers stopped one at a time', async () => {
     const stops = [
       kafka.partitionChange('t', { isr: [3], leader: 3, elr: [2] }),
       kafka.partitionChange('t', { isr: [], leader: -1, elr: [2, 3] })
@@ -143,24 +143,24 @@ describe('a partition waits for the replica with the longest log', () => {
     expect(await stateAfter(kafka.partition('t', [2, 3]), ...stops)).toBe('waits for 3 of 2,3, epochs 7 10')
   })
 
-  test('which a snapshot names as last known', async () => {
+  test('waits for the last known leader recorded in a snapshot', async () => {
     expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [], elr: [2, 3], lastKnownElr: [3] }))).toBe(
       'waits for 3 of 2,3, epochs 5 8'
     )
   })
 
-  test('or as the last one in sync, before there were eligible replicas', async () => {
+  test('waits for the last ISR member if the metadata predates eligible leader replicas', async () => {
     expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [3], leader: -1 }))).toBe(
       'waits for 3 of 3, epochs 5 8'
     )
   })
 
-  test('but not for one that Kafka no longer trusted', async () => {
+  test('does not wait for a replica that Kafka no longer trusted', async () => {
     const distrusted = kafka.partitionChange('t', { isr: [], leader: -1, elr: [3] })
     expect(await stateAfter(kafka.partition('t', [2, 3]), distrusted)).toBe('waits for 3 of 3, epochs 6 9')
   })
 
-  test('and eligible replicas that Kafka has cleared are not eligible', async () => {
+  test('does not treat replicas as eligible after Kafka has cleared the ELR', async () => {
     expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [2], elr: [3] }), kafka.clearElr(''))).toBe(
       'waits for 2 of 2, epochs 6 9'
     )
@@ -168,7 +168,7 @@ describe('a partition waits for the replica with the longest log', () => {
 })
 
 describe('the plan', () => {
-  test('has unfinished reassignments, with the level that they need', async () => {
+  test('includes unfinished reassignments and the feature level that they need', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2], { isr: [2], adding: [3], removing: [2] })
@@ -182,7 +182,7 @@ describe('the plan', () => {
     ).toBe(2)
   })
 
-  test('names brokers that were down, replicas that lagged and partitions without a complete replica', async () => {
+  test('lists brokers that were down, lagging replicas and partitions without a complete replica', async () => {
     const lagging = [
       kafka.topic('a'),
       kafka.partition('a', [2, 1], { isr: [2] }),
@@ -204,7 +204,7 @@ describe('the plan', () => {
 })
 
 describe('configs', () => {
-  test('of topics, brokers, groups and client metrics come along', async () => {
+  test('are migrated for topics, brokers, groups and client metrics', async () => {
     const set = [
       [TOPIC, 't', 'cleanup.policy', 'compact'],
       [BROKER, '', 'log.retention.ms', '-1'],
@@ -221,7 +221,7 @@ describe('configs', () => {
     expect(notes).toBe('')
   })
 
-  test("name Gregor's log dirs in place of Kafka's", async () => {
+  test("refer to Gregor's log directories instead of Kafka's", async () => {
     const { image } = await imported(
       kafka.config(BROKER, '1', 'cordoned.log.dirs', host.path('data')),
       kafka.config(BROKER, '2', 'cordoned.log.dirs', '/a, /b/')
@@ -232,14 +232,14 @@ describe('configs', () => {
     ])
   })
 
-  test('that Gregor lacks are left behind, in one note for all topics and without their values', async () => {
+  test('are skipped if Gregor does not know them, with one note for all topics that omits the values', async () => {
     const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
     const { image, notes } = await imported(...unknown)
     expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is not migrated: it is unknown to Gregor')
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
-  test('with tiered storage or a value that Gregor refuses are obstacles, all told at once', async () => {
+  test('block the migration if they enable tiered storage or are invalid, and are reported together', async () => {
     const reasons = await refusal(
       kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')
@@ -250,7 +250,7 @@ describe('configs', () => {
   })
 })
 
-test('imports an ACL for a range of addresses, with the feature level that keeps earlier versions out', async () => {
+test('imports an ACL for an address range, with the feature level that excludes earlier versions', async () => {
   const { image } = await imported(kafka.acl('eve', '10.0.0.0/8'))
   expect([...image.acls.values()]).toMatchObject([{ host: '10.0.0.0/8' }])
   expect(finalizedLevel(image, aclVersion)).toBe(1)
@@ -259,13 +259,13 @@ test('imports an ACL for a range of addresses, with the feature level that keeps
 describe('the balancer', () => {
   const setting = async () => (await host.imported()).configOverrides(4, '').get('gregor.balance.enable')
 
-  test('starts switched off, so that replicas stay where they were in Kafka', async () => {
+  test('starts disabled, so that replicas stay where they were in Kafka', async () => {
     await host.kafka([])
     expect((await host.migrate()).notes).toContain('gregor configs set broker default gregor.balance.enable=true')
     expect(await setting()).toBe('false')
   })
 
-  test('follows the file if that sets its key', async () => {
+  test('uses the setting in the config file if there is one', async () => {
     await imported()
     expect(await setting()).toBeUndefined()
   })

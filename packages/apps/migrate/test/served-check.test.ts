@@ -1,21 +1,21 @@
-// Which differences the check accepts. test/cluster and test/interop run it against real coordinators.
+// Tests which differences the check accepts. test/cluster and test/interop run it against real coordinators.
 import { expect, test } from '@jest/globals'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import type { Ask } from '../src/check/ask-cluster.ts'
+import type { SendRequest } from '../src/check/query-cluster.ts'
 import { verdictOf } from '../src/check/check-result.ts'
 import { type LogInventory, sumCounts } from '../src/check/inventory.ts'
 import { ServedCheck } from '../src/check/served-check.ts'
 import { offset, OFFSETS, type Stored } from './support/kafka-coordinators.ts'
 
 interface Scenario {
-  /** Node 1 checks, and led the log in Kafka. */
+  /** The current leader. Node 1 runs the check and was the leader in Kafka. */
   readonly leader?: number
   readonly epochEnd?: number
   readonly committedOffset?: number
-  /** The leader's records. Undefined ones were removed by compaction. */
+  /** The leader's records. An undefined element stands for a record removed by compaction. */
   readonly records?: readonly (Stored | undefined)[]
-  /** What OffsetFetch returns in each round; the last one stays. */
+  /** What OffsetFetch returns in each round. The last value repeats. */
   readonly served: readonly (number | 'nothing' | 'loading')[]
 }
 
@@ -49,7 +49,7 @@ async function verdictAfter(scenario: Scenario): Promise<string> {
     {
       nodeId: 1,
       image: { topics: new Map([['id', { partitions: [{ leader }] }]]) } as unknown as MetadataImage,
-      broker: () => (async ({ name }) => respond(name)) as Ask,
+      broker: () => (async ({ name }) => respond(name)) as SendRequest,
       coordinatorOf: () => leader
     },
     { pending: [`${OFFSETS}-0`], served: sumCounts(), changed: 0, mismatches: [] }
@@ -66,23 +66,27 @@ test.each<[string, Scenario, string]>([
   ['waits for a coordinator that is loading', { served: ['loading'] }, pending],
   ['waits for a partition without a leader', { leader: -1, served: [5] }, pending],
   ['fails if an offset is missing', { served: ['nothing'] }, failed],
-  ['fails if another broker serves a wrong offset', { leader: 2, served: [4] }, failed],
-  ['accepts a difference that lasts only briefly', { served: [6, 6, 5] }, served],
+  ['fails if another broker serves the wrong offset', { leader: 2, served: [4] }, failed],
+  ['accepts a transient difference', { served: [6, 6, 5] }, served],
   ['accepts a later commit', { records: [offset('g', 5), offset('g', 6)], served: [6] }, changed],
-  ["is not misled by another group's commit", { records: [offset('g', 5), offset('h', 6)], served: [6] }, failed],
+  ["ignores another group's commit", { records: [offset('g', 5), offset('h', 6)], served: [6] }, failed],
   [
     'accepts a key that another replica has compacted away',
     { leader: 2, records: [undefined], served: ['nothing'] },
     changed
   ],
-  ['fails if its own log has lost the record', { records: [undefined], served: ['nothing'] }, failed],
+  ["fails if this node's own log has lost the record", { records: [undefined], served: ['nothing'] }, failed],
   [
-    'accepts that a new leader lacks an uncommitted record',
+    'passes if a new leader is missing an uncommitted record',
     { leader: 2, committedOffset: 0, epochEnd: 0, served: ['nothing'] },
     changed
   ],
-  ['fails if a new leader lacks a committed record', { leader: 2, epochEnd: 0, served: [5] }, failed],
-  ['fails if its own log lacks an uncommitted record', { committedOffset: 0, epochEnd: 0, served: [5] }, failed]
+  ['fails if a new leader is missing a committed record', { leader: 2, epochEnd: 0, served: [5] }, failed],
+  [
+    "fails if this node's own log is missing an uncommitted record",
+    { committedOffset: 0, epochEnd: 0, served: [5] },
+    failed
+  ]
 ])('the check %s', async (_, scenario, verdict) => {
   expect(await verdictAfter(scenario)).toBe(verdict)
 })

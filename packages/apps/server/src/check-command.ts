@@ -28,11 +28,11 @@ export function describeHost({ file, processes, warnings }: HostConfig): string 
   const rows = [
     ...placeInCluster(first!),
     ...addresses(first!),
-    ...folders(first!),
+    ...directories(first!),
     ...bucket(file),
     ...settings(file),
     ...(others.length === 0 ? [] : sharedByProcesses(first!)),
-    ...others.flatMap(furtherProcess)
+    ...others.flatMap(additionalProcess)
   ]
   const width = Math.max(...rows.map(([what]) => what.length))
   return [
@@ -49,11 +49,11 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
 ]
 
 /** What another process of the host does not share with the first. */
-const furtherProcess = (config: NodeConfig): Row[] => [
+const additionalProcess = (config: NodeConfig): Row[] => [
   ['', ''],
   ...placeInCluster(config).slice(0, 1),
   ...addresses(config).filter(([what]) => what !== 'metrics' && what !== 'console'),
-  ...folders(config)
+  ...directories(config)
 ]
 
 function placeInCluster({ nodeId, roles, voters, bootstrapServers }: NodeConfig): Row[] {
@@ -82,7 +82,7 @@ function addresses({ clientListeners, advertised, rpc, admin, httpListeners, val
   ]
 }
 
-const folders = ({ logDirs, metadataDir }: NodeConfig): Row[] => [
+const directories = ({ logDirs, metadataDir }: NodeConfig): Row[] => [
   ['records', logDirs.join(', ')],
   ['metadata', metadataDir]
 ]

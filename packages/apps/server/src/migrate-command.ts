@@ -23,7 +23,7 @@ export function runMigrate(options: MigrateOptions): Promise<number> {
   return run(options, async () => {
     const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
     sizeThreadPool(config!.logDirs.length)
-    return takeOver(config!, options).catch((error: unknown) => {
+    return migrateNode(config!, options).catch((error: unknown) => {
       if (error instanceof MigrationRefused) refuse(error.reasons)
       if (error instanceof StoreError) refuse([`${options.from}: ${error.message}`])
       throw error
@@ -31,7 +31,7 @@ export function runMigrate(options: MigrateOptions): Promise<number> {
   })
 }
 
-async function takeOver(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
+async function migrateNode(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
   // Gregor must be able to start with the key stores that Kafka has used.
   await openTls({ config, logger: silentLogger, metrics: noMetrics })
   let plan: Plan | undefined

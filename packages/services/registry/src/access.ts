@@ -2,32 +2,32 @@ import { type Caller, rights } from '@gregor/http'
 import { type Placed, targetOf } from './core/references.ts'
 import type { RegistryState } from './core/state.ts'
 import { isSubject, topicOf } from './core/subject.ts'
-import type { Place } from './core/version-index.ts'
+import type { VersionKey } from './core/version-index.ts'
 
 /** The registry has no ACLs of its own. A subject has those of its topic, so producers and consumers need no further rights. */
-const topicRights = {
+const topicPermissions = {
   read: rights.topic.describe,
   register: rights.topic.write,
   delete: rights.topic.delete,
   configure: rights.topic.alterConfigs
 }
 
-export type Action = keyof typeof topicRights
+export type Action = keyof typeof topicPermissions
 
 /** The right in words, if the caller lacks it. */
-export const lackedRight = (caller: Caller, action: Action, subject: string): string | undefined =>
-  caller.lacks(topicRights[action], topicOf(subject))
+export const missingPermission = (caller: Caller, action: Action, subject: string): string | undefined =>
+  caller.lacks(topicPermissions[action], topicOf(subject))
 
-export const mayRead = (caller: Caller, subject: string): boolean => caller.may(topicRights.read, topicOf(subject))
+export const mayRead = (caller: Caller, subject: string): boolean => caller.may(topicPermissions.read, topicOf(subject))
 
 /** The settings of contexts and of the whole registry belong to the cluster. Everybody may read them. */
-export function requireRight(caller: Caller, action: Action, scope: string): void {
-  if (isSubject(scope)) caller.require(topicRights[action], topicOf(scope))
+export function requirePermission(caller: Caller, action: Action, scope: string): void {
+  if (isSubject(scope)) caller.require(topicPermissions[action], topicOf(scope))
   else if (action !== 'read') caller.require(rights.cluster.alterConfigs)
 }
 
 /** Whoever may read a schema may read what it refers to, since it is useless without. */
-export function mayReadVersion(caller: Caller, state: RegistryState, place: Place): boolean {
+export function mayReadVersion(caller: Caller, state: RegistryState, place: VersionKey): boolean {
   const reached = new Set([place])
   for (const version of reached) {
     if (mayRead(caller, version.subject)) return true
@@ -36,8 +36,8 @@ export function mayReadVersion(caller: Caller, state: RegistryState, place: Plac
   return false
 }
 
-export function requireVersion(caller: Caller, state: RegistryState, place: Place): void {
-  if (!mayReadVersion(caller, state, place)) requireRight(caller, 'read', place.subject)
+export function requireVersion(caller: Caller, state: RegistryState, place: VersionKey): void {
+  if (!mayReadVersion(caller, state, place)) requirePermission(caller, 'read', place.subject)
 }
 
 /** Otherwise a reference would open any subject to the caller. */

@@ -1,5 +1,5 @@
 import type { Caller } from '@gregor/http'
-import { type Action, requireRight } from './access.ts'
+import { type Action, requirePermission } from './access.ts'
 import type { Decision } from './core/decision.ts'
 import { deleteContext, deleteSubject, deleteVersion } from './core/deleting.ts'
 import { errors } from './core/errors.ts'
@@ -36,9 +36,9 @@ const table = {
 
 export type ChangeName = keyof typeof table
 export type InputOf<Name extends ChangeName> = Parameters<(typeof table)[Name]['decide']>[1]
-export type AnswerOf<Name extends ChangeName> = Awaited<ReturnType<(typeof table)[Name]['decide']>>['answer']
+export type ResultOf<Name extends ChangeName> = Awaited<ReturnType<(typeof table)[Name]['decide']>>['answer']
 
-export const changes: { readonly [Name in ChangeName]: Kind<InputOf<Name>, AnswerOf<Name>> } = table
+export const changes: { readonly [Name in ChangeName]: Kind<InputOf<Name>, ResultOf<Name>> } = table
 
 export interface Change<Name extends ChangeName = ChangeName> {
   readonly name: Name
@@ -48,14 +48,14 @@ export interface Change<Name extends ChangeName = ChangeName> {
 /** Checks what does not depend on the content of the registry. */
 export function admit(caller: Caller, { name, input: { scope } }: Change): void {
   const { action, sets } = changes[name]
-  if (action === 'administer') requireRight(caller, 'configure', globalScope)
-  else requireRight(caller, action, scope)
+  if (action === 'administer') requirePermission(caller, 'configure', globalScope)
+  else requirePermission(caller, action, scope)
   if (sets && !isValidScope(scope)) throw errors.invalidSubject(scope)
 }
 
-export function audit(caller: Caller, { name, input }: Change, answer: unknown): void {
+export function audit(caller: Caller, { name, input }: Change, response: unknown): void {
   const { scope, ...asked } = input
-  const details = 'draft' in asked ? JSON.stringify(answer, ['id', 'version']) : JSON.stringify(asked)
+  const details = 'draft' in asked ? JSON.stringify(response, ['id', 'version']) : JSON.stringify(asked)
   const resource = scope === globalScope ? 'schema registry' : `subject ${scope}`
   caller.changed({ operation: name, resource, details: details.slice(0, 1000) })
 }

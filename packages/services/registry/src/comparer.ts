@@ -1,13 +1,13 @@
 import { HttpError } from '@gregor/http'
 import type { Outcome, SchemaFacts, SchemaService, Verdict } from '@gregor/schemas'
 import { errors } from './core/errors.ts'
-import { configInForce } from './core/queries.ts'
+import { effectiveConfig } from './core/queries.ts'
 import { pinnedReferences, type Placed, referencesText, sourceOf } from './core/references.ts'
-import { possibleTwins, type Proposal } from './core/registering.ts'
+import { possibleEquivalents, type Proposal } from './core/registering.ts'
 import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
-import { FingerprintIndex, SCHEMAS_AT_ONCE } from './fingerprint-index.ts'
+import { FingerprintIndex, SCHEMAS_PER_BATCH } from './fingerprint-index.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
@@ -35,7 +35,7 @@ export class Comparer {
     sent: Proposal,
     options: { readonly normalize: boolean; readonly isLookup?: boolean }
   ): Promise<Parsed> {
-    const config = configInForce(state, sent.subject)
+    const config = effectiveConfig(state, sent.subject)
     const normalize = options.normalize || config.normalize === true
     const stored = options.isLookup === true || sent.id !== undefined || config.validateNewSchemas === false
     const references = pinnedReferences(state, sent)
@@ -81,7 +81,7 @@ export class Comparer {
   }
 
   /** The same schema in any subject of the context. An import looks only at the id that it brings. */
-  async findTwin(state: RegistryState, parsed: Parsed): Promise<Version | undefined> {
+  async findEquivalent(state: RegistryState, parsed: Parsed): Promise<Version | undefined> {
     const { proposal, facts } = parsed
     const index =
       this.#indexes.get(state) ??
@@ -89,7 +89,7 @@ export class Comparer {
     this.#indexes.set(state, index)
     const ids =
       proposal.id === undefined ? await index.idsOf(contextOf(proposal.subject), facts.fingerprint) : [proposal.id]
-    return this.#findSame(state, parsed, possibleTwins(state, proposal, ids))
+    return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
   /** Undefined for a schema that cannot be read. Another registry may have stored one, and it must not block the others. */
@@ -111,7 +111,7 @@ export class Comparer {
 
   /** Whether a schema is compatible with earlier versions, at the level of its subject. */
   async judge(state: RegistryState, schema: Placed, versions: readonly Version[]): Promise<Verdict> {
-    const { compatibilityLevel: level, compatibilityPolicy: policy } = configInForce(state, schema.subject)
+    const { compatibilityLevel: level, compatibilityPolicy: policy } = effectiveConfig(state, schema.subject)
     const candidate = sourceOf(state, schema)
     const warnings: string[] = []
     for (const some of slices(versions).toReversed()) {
@@ -133,7 +133,7 @@ export function valueOf<Value>(outcome: Outcome<Value>): Value {
 }
 
 function slices<Item>(items: readonly Item[]): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / SCHEMAS_AT_ONCE) }, (_, at) =>
-    items.slice(at * SCHEMAS_AT_ONCE, (at + 1) * SCHEMAS_AT_ONCE)
+  return Array.from({ length: Math.ceil(items.length / SCHEMAS_PER_BATCH) }, (_, at) =>
+    items.slice(at * SCHEMAS_PER_BATCH, (at + 1) * SCHEMAS_PER_BATCH)
   )
 }

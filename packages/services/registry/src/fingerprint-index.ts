@@ -3,7 +3,7 @@ import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
 
 /** Stored schemas that are sent to the parser together. */
-export const SCHEMAS_AT_ONCE = 16
+export const SCHEMAS_PER_BATCH = 16
 
 /** Finds ids by the content of their schemas, so that registering takes no longer in a large registry. Only leaders need it. */
 export class FingerprintIndex {
@@ -21,7 +21,7 @@ export class FingerprintIndex {
   async idsOf(context: string, fingerprint: string): Promise<number[]> {
     const { arrivals } = this.#state
     for (let from = this.#indexed; from < arrivals.length; from = this.#indexed) {
-      const some = arrivals.slice(from, from + SCHEMAS_AT_ONCE)
+      const some = arrivals.slice(from, from + SCHEMAS_PER_BATCH)
       const owners = some.flatMap(({ context, id }) => this.#state.withId(context, id).slice(0, 1))
       await Promise.all(owners.map((version) => this.#add(version)))
       this.#indexed = from + some.length

@@ -1,4 +1,4 @@
-export { lackedRight } from './access.ts'
+export { missingPermission } from './access.ts'
 export { type ReadRules, readRulesOf } from './core/rules.ts'
 export { registryOf } from './registry-of.ts'
 export type { NewSchema, Registry, ResolvedSchema, SubjectOverview } from './registry.ts'

@@ -1,10 +1,10 @@
 import type { Caller } from '@gregor/http'
 import type { Verdict } from '@gregor/schemas'
-import { requireReferences, requireRight } from './access.ts'
+import { requireReferences, requirePermission } from './access.ts'
 import type { Comparer } from './comparer.ts'
 import type { Decision } from './core/decision.ts'
 import { errors } from './core/errors.ts'
-import { existingVersions, namesakes, unaliased } from './core/queries.ts'
+import { existingVersions, candidateSubjects, unaliased } from './core/queries.ts'
 import {
   addVersion,
   checkMode,
@@ -55,7 +55,7 @@ export async function register(setting: Setting, submission: Submission): Promis
     const verdict = await comparer.judge(state, proposal, comparedVersions(state, proposal))
     if (!verdict.compatible) throw errors.incompatible(proposal.subject, verdict.messages)
   }
-  return addVersion(state, proposal, await comparer.findTwin(state, parsed))
+  return addVersion(state, proposal, await comparer.findEquivalent(state, parsed))
 }
 
 export async function lookUp(
@@ -65,8 +65,8 @@ export async function lookUp(
   const { state, comparer, caller } = setting
   const { draft, normalize, deleted } = submission
   const named = unaliased(state, submission.scope)
-  requireRight(caller, 'read', named)
-  for (const subject of namesakes(state, named)) {
+  requirePermission(caller, 'read', named)
+  for (const subject of candidateSubjects(state, named)) {
     if (!state.versionsOf(subject).some((version) => deleted || isLive(version))) continue
     const sent = proposalOf(setting, subject, draft)
     const versions = possibleMatches(state, sent, { deleted, isLookup: true })
@@ -78,14 +78,14 @@ export async function lookUp(
 }
 
 /** Compares with one version, or with those that registering would. */
-export async function tryOut(
+export async function testCompatibility(
   setting: Setting,
   submission: Submission,
   name: VersionName | undefined
 ): Promise<Verdict> {
   const { state, comparer, caller } = setting
   const subject = unaliased(state, submission.scope)
-  requireRight(caller, 'read', subject)
+  requirePermission(caller, 'read', subject)
   const live = state.versionsOf(subject).filter(isLive)
   const among = name === 'latest' ? live.slice(-1) : live.filter(({ version }) => version === (name ?? version))
   if (typeof name === 'number' && among.length === 0) throw errors.noVersion(name)

@@ -1,12 +1,12 @@
 import { type Caller, HttpError } from '@gregor/http'
 import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
-import { mayRead, mayReadVersion, requireRight, requireVersion } from './access.ts'
+import { mayRead, mayReadVersion, requirePermission, requireVersion } from './access.ts'
 import { Comparer } from './comparer.ts'
 import {
-  configInForce,
+  effectiveConfig,
   existingVersion,
   existingVersions,
-  namesakeWith,
+  candidateSubjectWith,
   unaliased,
   versionsTagged
 } from './core/queries.ts'
@@ -15,7 +15,7 @@ import { writeRulesOf } from './core/rules.ts'
 import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf, qualified, topicOf } from './core/subject.ts'
-import { findRegistered, lookUp, type Submission, tryOut } from './proposals.ts'
+import { findRegistered, lookUp, type Submission, testCompatibility } from './proposals.ts'
 import { Store, type StorePorts } from './store/store.ts'
 
 /** A version with the texts of its references. */
@@ -108,7 +108,7 @@ export class Registry {
   ): Promise<ResolvedSchema> {
     const search = (state: RegistryState, isCurrent: boolean): ResolvedSchema => {
       const named = unaliased(state, qualified(subject))
-      const namesake = inAnyContext && isCurrent ? namesakeWith(state, named, name, { deleted }) : undefined
+      const namesake = inAnyContext && isCurrent ? candidateSubjectWith(state, named, name, { deleted }) : undefined
       const place = { subject: namesake ?? named, version: name === 'latest' ? -1 : name }
       requireVersion(caller, state, place)
       return this.#resolved(existingVersion(state, place.subject, name, { deleted }))
@@ -125,7 +125,7 @@ export class Registry {
     const sent = submissionOf(subject, schema, normalize)
     const submission = (): Submission => ({ ...sent, scope: unaliased(this.store.reader.state, sent.scope) })
     const known = await this.store.find((state) => {
-      requireRight(caller, 'register', submission().scope)
+      requirePermission(caller, 'register', submission().scope)
       return findRegistered({ state, caller, comparer: this.comparer }, submission())
     })
     return this.#resolved(known ?? (await this.store.change(caller, 'RegisterSchema', submission())))
@@ -151,7 +151,7 @@ export class Registry {
     options: { readonly normalize: boolean; readonly version: VersionName | undefined }
   ): Promise<Verdict> {
     const setting = { state: await this.store.current(), caller, comparer: this.comparer }
-    return tryOut(setting, submissionOf(subject, schema, options.normalize), options.version)
+    return testCompatibility(setting, submissionOf(subject, schema, options.normalize), options.version)
   }
 
   async subjects(caller: Caller): Promise<string[]> {
@@ -173,7 +173,7 @@ export class Registry {
         version,
         versions,
         deleted,
-        level: configInForce(state, subject).compatibilityLevel
+        level: effectiveConfig(state, subject).compatibilityLevel
       }
     })
   }

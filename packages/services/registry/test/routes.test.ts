@@ -272,10 +272,10 @@ describe('contexts', () => {
 describe('answers', () => {
   test('have the newer fields for clients that take them', async () => {
     const { ask } = await filled()
-    const answer = (await ask('GET /subjects/s/versions/1', undefined, allFields)) as { guid: string }
-    expect(answer).toMatchObject({ schemaType: 'AVRO', ts: 1000, deleted: false })
-    expect(await ask(`GET /schemas/guids/${answer.guid}`)).toEqual(first)
-    expect(await ask(`GET /schemas/guids/${answer.guid}/ids`)).toEqual([{ context: '.', id: 1 }])
+    const response = (await ask('GET /subjects/s/versions/1', undefined, allFields)) as { guid: string }
+    expect(response).toMatchObject({ schemaType: 'AVRO', ts: 1000, deleted: false })
+    expect(await ask(`GET /schemas/guids/${response.guid}`)).toEqual(first)
+    expect(await ask(`GET /schemas/guids/${response.guid}/ids`)).toEqual([{ context: '.', id: 1 }])
   })
 
   test.each([
@@ -284,8 +284,8 @@ describe('answers', () => {
     [{ accept: 'application/json;q=0' }, 406, 'application/vnd.schemaregistry.v1+json'],
     [{ accept: 'application/json', 'content-type': 'text/plain' }, 415, 'application/json']
   ])('to %j have status %i and type %s', async (headers, status, type) => {
-    const answer = await new Registries().send('PUT /config', { normalize: true }, { headers })
-    expect(answer).toMatchObject({ status, headers: { 'content-type': type } })
+    const response = await new Registries().send('PUT /config', { normalize: true }, { headers })
+    expect(response).toMatchObject({ status, headers: { 'content-type': type } })
   })
 
   test('list many large schemas in parts', async () => {
@@ -317,11 +317,11 @@ describe('rights', () => {
     ['DELETE /config', 'AlterConfigs cluster'],
     ['PUT /mode/s', 'AlterConfigs cluster'],
     ['DELETE /contexts/.c', 'AlterConfigs cluster']
-  ])('%s needs %s', async (line, right) => {
+  ])('%s needs %s', async (line, permission) => {
     const { ask } = await filled()
     const body = { ...first, compatibility: 'NONE', mode: 'READONLY' }
-    expect(await ask(line, body, { rights: all.filter((other) => other !== right) })).toBe(40301)
-    expect(await ask(line, body, { rights: [right] })).not.toBe(40301)
+    expect(await ask(line, body, { rights: all.filter((other) => other !== permission) })).toBe(40301)
+    expect(await ask(line, body, { rights: [permission] })).not.toBe(40301)
   })
 
   test('lists, aliases and references open no foreign subject, but a schema opens what it refers to', async () => {

@@ -1,10 +1,10 @@
 import type { Finding } from './language.ts'
 import { languages } from './languages.ts'
-import { FINDINGS_MAX } from './pair-memory.ts'
+import { FINDINGS_MAX } from './comparison-cache.ts'
 import { attempt, Budget, refusing, shorten } from './refusal.ts'
 import type { CompatibilityQuestion, Outcome, Verdict } from './types.ts'
 
-/** For one direction of one pair of versions. */
+/** The step limit for comparing one pair of versions in one direction. */
 const STEPS_MAX = 1_000_000
 const TOO_MANY_STEPS =
   'The schemas have too many alternatives to be compared. Simplify them, or set the compatibility level to NONE.'
@@ -12,7 +12,7 @@ const NEW = 'the new schema'
 
 type Version = CompatibilityQuestion['earlier'][number]
 
-/** The messages are about the newest version that the candidate does not fit. */
+/** The returned messages describe the newest version that is incompatible with the candidate. */
 export function checkCompatibility(question: CompatibilityQuestion): Outcome<Verdict> {
   return attempt(() => {
     const candidate = languages[question.candidate.type].parse(question.candidate, false)

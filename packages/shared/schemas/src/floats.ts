@@ -3,10 +3,10 @@ import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from '
 export type FloatKind = 'float' | 'double'
 
 const FLOAT_DIGITS_MAX = 9
-/** `toExponential` gives no more. */
+/** The maximum number of digits that `toExponential` supports. */
 const DIGITS_MAX = 100
 
-/** The number with the fewest digits that is the same 32-bit float: 0.1 in place of 0.10000000149011612. */
+/** Returns the shortest number that maps to the same 32-bit float, such as 0.1 instead of 0.10000000149011612. */
 export function shortestFloat(value: number): number {
   for (let digits = 1; digits <= FLOAT_DIGITS_MAX; digits++) {
     const short = Number(value.toPrecision(digits))
@@ -15,7 +15,10 @@ export function shortestFloat(value: number): number {
   return value
 }
 
-/** JSON lacks NaN and the infinities, so they are strings. Some parsers take `-0` for the integer 0, but not `-0.0`. */
+/**
+ * JSON has no NaN or infinities, so they are printed as strings. Some parsers read `-0` as the integer 0, but preserve
+ * `-0.0`.
+ */
 export function printFloat(kind: FloatKind, value: number): string {
   if (Object.is(value, -0)) return '-0.0'
   return Number.isFinite(value) ? String(kind === 'float' ? shortestFloat(value) : value) : `"${value}"`
@@ -24,8 +27,8 @@ export function printFloat(kind: FloatKind, value: number): string {
 const nearest = (kind: FloatKind, text: string): number => (kind === 'float' ? Math.fround(Number(text)) : Number(text))
 
 /**
- * The float or double for a number text, or undefined if a digit of the text would be lost. A float keeps 0.1 and
- * 0.100000001, because both are the stored value rounded to their length. It does not keep 16777217 or 1e300.
+ * Parses a float or double, or returns undefined if a digit would be lost. A float accepts 0.1 and 0.100000001, because
+ * both equal the stored value rounded to their length. It does not accept 16777217 or 1e300.
  */
 export function exactFloat(kind: FloatKind, text: string): number | undefined {
   const stored = nearest(kind, text)
@@ -38,7 +41,7 @@ export function exactFloat(kind: FloatKind, text: string): number | undefined {
   return isShortest || isRounded(typed, stored) ? stored : undefined
 }
 
-/** Languages round ties differently, so both neighbours count. */
+/** Languages round ties differently, so both neighbours are accepted. */
 function isRounded(typed: DecimalNumber, value: number): boolean {
   const exact = parseDecimal(value.toExponential(DIGITS_MAX))!
   const scale = -Math.min(typed.exponent, exact.exponent)
@@ -46,7 +49,7 @@ function isRounded(typed: DecimalNumber, value: number): boolean {
   return 2n * (difference < 0n ? -difference : difference) <= 10n ** BigInt(typed.exponent + scale)
 }
 
-/** Completes a sentence about a number that `exactFloat` has refused. */
+/** Returns a sentence fragment that explains why `exactFloat` rejected a number. */
 export function whyNotExact(kind: FloatKind, text: string): string {
   const stored = nearest(kind, text)
   if (!Number.isFinite(stored)) return `is too large for a ${kind}. Send a smaller number, or use a wider type`

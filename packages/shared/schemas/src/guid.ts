@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 
 const MARK = '\x01'
-/** What counts of metadata and rules, in this order. */
+/** The metadata and rule fields that are hashed, in hashing order. */
 const METADATA_KEYS = ['tags', 'properties', 'sensitive']
 const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules']
 const RULE_KEYS = ['name', 'doc', 'kind', 'mode', 'type', 'tags', 'params', 'expr', 'onSuccess', 'onFailure']
@@ -9,14 +9,14 @@ const RULE_KEYS = ['name', 'doc', 'kind', 'mode', 'type', 'tags', 'params', 'exp
 type Members = Record<string, unknown>
 
 export interface GuidParts {
-  /** As it is stored. */
+  /** The schema text as stored. */
   readonly text: string
   readonly references?: readonly { name: string; subject: string; version: number }[] | undefined
   readonly metadata?: unknown
   readonly ruleSet?: unknown
 }
 
-/** The name of a schema that is the same in every registry: an MD5 of its content, written as a UUID. */
+/** Computes a schema identifier that is the same in every registry: the MD5 of its content, formatted as a UUID. */
 export function schemaGuid({ text, references = [], metadata, ruleSet }: GuidParts): string {
   const hash = createHash('md5').update(text)
   for (const { name, subject, version } of references) {
@@ -37,7 +37,7 @@ const textOf = (members: Members, keys: readonly string[]): string => keys.map((
 const textOfRule = (rule: Members): string =>
   textOf({ kind: 'TRANSFORM', mode: 'WRITEREAD', ...rule }, RULE_KEYS) + (rule['disabled'] === true ? MARK : '')
 
-/** All strings of a value, with sets and maps in order. The deepest that metadata has is a map of sets. */
+/** Concatenates all strings in a value, with sets and maps sorted. Metadata nests no deeper than a map of sets. */
 function joined(value: unknown, depth = 0): string {
   if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return String(value)
   if (!isMembers(value) || depth === 2) return ''

@@ -4,7 +4,7 @@ import { formatSchema, inspectSchema } from './inspect.ts'
 import { compileCodec, type PayloadCodec } from './payload-codec.ts'
 import type { DecodedPayload, Outcome, Payload, SchemaService, SchemaSource } from './types.ts'
 
-const ANSWER_SIZE_MAX = 64 << 20
+const RESULT_SIZE_MAX = 64 << 20
 const TOO_LARGE = err({
   kind: 'limit',
   message: 'The converted records are larger than 64 MiB. Convert fewer records at a time.'
@@ -35,14 +35,14 @@ export function inlineSchemaService(): SchemaService {
   }
 }
 
-/** Small items can have large results, and the broker must hold them all. */
+/** Limits the total result size, because small inputs can produce large results that the broker must hold in memory. */
 function convertEach<Item, Value extends string | Payload | DecodedPayload>(
   items: readonly Item[],
   convert: (item: Item) => Outcome<Value>
 ): Outcome<Value>[] {
   let size = 0
   return items.map((item) => {
-    if (size > ANSWER_SIZE_MAX) return TOO_LARGE
+    if (size > RESULT_SIZE_MAX) return TOO_LARGE
     const outcome = convert(item)
     const result: string | Payload | DecodedPayload = outcome.ok ? outcome.value : outcome.error.message
     size += typeof result === 'string' ? result.length : ('text' in result ? result.text : result.bytes).length
@@ -50,7 +50,7 @@ function convertEach<Item, Value extends string | Payload | DecodedPayload>(
   })
 }
 
-/** Starts over when it is full: a codec is soon compiled again. */
+/** The cache is cleared when it is full, because codecs are cheap to recompile. */
 class CodecCache {
   readonly #codecs = new Map<string, Outcome<PayloadCodec>>()
   #textLength = 0

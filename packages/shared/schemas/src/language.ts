@@ -1,25 +1,27 @@
 import type { Budget } from './refusal.ts'
 import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, SchemaFormat, SchemaSource } from './types.ts'
 
-/** A few bytes of a payload can stand for any amount of JSON. */
+/** Limits the output, because a few payload bytes can expand to any amount of JSON. */
 export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
-/** What Avro, JSON Schema and Protobuf each provide. All functions throw a `Refusal` for bad input. */
+/**
+ * The interface that Avro, JSON Schema and Protobuf each implement. All functions throw a `Refusal` for invalid input.
+ */
 export interface Language<Schema> {
-  /** Without `strict`, only what makes the schema unreadable is refused. */
+  /** Without `strict`, only errors that make the schema unreadable are rejected. */
   parse(source: SchemaSource, strict: boolean): Schema
   describe(schema: Schema, normalize: boolean): Description
-  /** Undefined if the language lacks the format. */
+  /** Returns undefined if the language does not support the format. */
   format?(schema: Schema, format: SchemaFormat): string | undefined
-  /** What keeps `reader` from reading all data of `writer`. */
+  /** Returns the incompatibilities that prevent `reader` from reading all data written with `writer`. */
   canRead(reader: Schema, writer: Schema, comparison: Comparison): readonly Finding[]
   codec(schema: Schema): Codec
 }
 
 interface Description {
   readonly text: string
-  /** A text that is equal for schemas with the same content. */
+  /** A canonical string that is equal for schemas with the same content. */
   readonly content: string
   readonly resolvedContent?: string
   readonly recordName: string | undefined
@@ -27,7 +29,7 @@ interface Description {
 }
 
 export interface Comparison {
-  /** What messages call the two schemas, such as "the new schema" and "version 3". */
+  /** The names used for the two schemas in messages, such as "the new schema" and "version 3". */
   readonly readerName: string
   readonly writerName: string
   readonly readerIsNew: boolean
@@ -36,9 +38,9 @@ export interface Comparison {
 }
 
 export interface Finding {
-  /** The name that other registries give to this kind of change, since people search for it. */
+  /** The code that other registries use for this kind of change, because users search for it. */
   readonly code: string
-  /** Says what differs and what to do. */
+  /** Describes the difference and how to fix it. */
   readonly text: string
   readonly isWarning?: true
 }
@@ -46,8 +48,8 @@ export interface Finding {
 export interface Codec {
   decode(payload: Payload, options: DecodeOptions): string
   encode(text: string, options: EncodeOptions): Payload
-  /** Gives the bytes of `encode` for a text of `decode`, where that can be done with less work. */
+  /** A faster equivalent of `encode` for text that `decode` produced. */
   reencode?(text: string): Payload
-  /** The name that `encode` needs for the message of a payload, unless that is the default. */
+  /** Returns the message name to pass to `encode` for this payload, or undefined for the default message. */
   messageOf?(payload: Payload): string | undefined
 }

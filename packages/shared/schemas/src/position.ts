@@ -1,4 +1,4 @@
-/** A place in a text as an editor shows it. */
+/** Formats an offset in a text as a line and column. */
 export function positionIn(text: string, offset: number): string {
   let line = 1
   let lineStart = 0

@@ -3,10 +3,10 @@ import { parseJson } from './json/parse.ts'
 import type { Json } from './json/value.ts'
 import type { Outcome, SchemaFault } from './types.ts'
 
-/** Messages quote what clients sent. */
+/** Messages are truncated because they quote client input. */
 const MESSAGE_LENGTH_MAX = 1000
 
-/** Leaves a walk through a schema or a payload from any depth. `attempt` makes an outcome of it. */
+/** Aborts the traversal of a schema or payload at any depth. `attempt` converts it to an outcome. */
 class Refusal extends Error {
   readonly kind: SchemaFault['kind']
 
@@ -23,7 +23,7 @@ export function invalid(message: string): never {
   throw new Refusal('schema', message)
 }
 
-export function misfit(message: string): never {
+export function payloadMismatch(message: string): never {
   throw new Refusal('payload', message)
 }
 
@@ -32,7 +32,7 @@ export function attempt<Value>(work: () => Value): Outcome<Value> {
     return ok(work())
   } catch (error) {
     if (error instanceof Refusal) return err({ kind: error.kind, message: error.message })
-    // The nesting of a text is bounded, but names and references can form a chain of any length.
+    // Syntactic nesting is limited, but named types and references can form a chain of any length.
     if (String(error).includes('Maximum call stack size')) {
       return err({ kind: 'limit', message: 'The types of the schema are nested too deeply.' })
     }
@@ -40,7 +40,7 @@ export function attempt<Value>(work: () => Value): Outcome<Value> {
   }
 }
 
-/** Runs work on a client's input, and refuses with whatever it throws. `subject` begins the message. */
+/** Runs `work` on client input and converts any error to a `Refusal` whose message starts with `subject`. */
 export function refusing<Value>(kind: SchemaFault['kind'], subject: string, work: () => Value): Value {
   try {
     return work()
@@ -56,7 +56,7 @@ export function schemaJson(text: string): Json {
 
 export function payloadJson(text: string): Json {
   const parsed = parseJson(text)
-  return parsed.ok ? parsed.value : misfit(`The data is not JSON: ${parsed.error}.`)
+  return parsed.ok ? parsed.value : payloadMismatch(`The data is not JSON: ${parsed.error}.`)
 }
 
 /** Bounds work that can grow much faster than its input. */

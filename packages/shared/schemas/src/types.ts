@@ -14,15 +14,18 @@ export const compatibilityLevels = [
 ] as const
 export type CompatibilityLevel = (typeof compatibilityLevels)[number]
 
-/** With LENIENT, a JSON Schema may gain and lose optional properties, whether its model is open or closed. */
+/**
+ * With LENIENT, optional properties can be added to or removed from a JSON Schema, whether its content model is open or
+ * closed.
+ */
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT'
 
-/** A schema with all that it refers to. It is plain data, so it can be sent to a worker. */
+/** A schema with all its references. It is plain data, so it can be sent to a worker. */
 export interface SchemaSource {
   readonly type: SchemaType
   /** For Protobuf, either text or a FileDescriptorProto in base64. */
   readonly text: string
-  /** Direct and indirect references, each after those that it needs. */
+  /** Direct and transitive references, in dependency order. */
   readonly references: readonly ResolvedReference[]
 }
 
@@ -32,7 +35,10 @@ export interface ResolvedReference {
 }
 
 export interface SchemaFault {
-  /** `schema`: it is invalid. `payload`: the data does not fit it. `limit`: too much work. `busy`: worth a retry. */
+  /**
+   * `schema`: the schema is invalid. `payload`: the data does not match. `limit`: a resource limit was hit. `busy`:
+   * retriable.
+   */
   readonly kind: 'schema' | 'payload' | 'limit' | 'busy'
   readonly message: string
 }
@@ -41,20 +47,20 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
-  /** A registry has accepted the schema before, so only what makes it unreadable is refused. */
+  /** A registry has already accepted the schema, so only errors that make it unreadable are rejected. */
   readonly stored?: boolean
 }
 
 export interface SchemaFacts {
-  /** The text to store and to answer with. */
+  /** The text to store and return to clients. */
   readonly text: string
-  /** Equal for schemas of the same type and content, however they are written. The references are no part of it. */
+  /** Equal for schemas with the same type and content, regardless of formatting. References are not included. */
   readonly fingerprint: string
-  /** For Avro, the fingerprint of the schema with its references written out. Otherwise the same as `fingerprint`. */
+  /** For Avro, the fingerprint of the schema with its references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
   /** The full name of the Avro type or the first Protobuf message, or the title of a JSON Schema. */
   readonly recordName: string | undefined
-  /** Protobuf: the full name of each message by its indexes, joined with dots (`0`, `1.0`). */
+  /** Protobuf only: the full name of each message, keyed by its dot-separated indexes (`0`, `1.0`). */
   readonly messageNames: ReadonlyMap<string, string>
 }
 
@@ -62,65 +68,71 @@ export interface CompatibilityQuestion {
   readonly level: CompatibilityLevel
   readonly policy?: CompatibilityPolicy | undefined
   readonly candidate: SchemaSource
-  /** Oldest first. Levels that are not transitive look only at the last one. */
+  /** Earlier versions, oldest first. Non-transitive levels check only the last one. */
   readonly earlier: readonly { readonly version: number; readonly schema: SchemaSource }[]
 }
 
 export interface Verdict {
   readonly compatible: boolean
-  /** Why it is not compatible, and what to do. */
+  /** Why the schema is incompatible, and how to fix it. */
   readonly messages: readonly string[]
-  /** Changes that pass, but can break readers. */
+  /** Changes that are allowed but can break readers. */
   readonly warnings: readonly string[]
 }
 
-/** `text`: Protobuf as text. `serialized`: Protobuf in base64. `resolved`: Avro with its references written out. */
+/** `text`: Protobuf as text. `serialized`: Protobuf in base64. `resolved`: Avro with its references inlined. */
 export type SchemaFormat = 'text' | 'serialized' | 'resolved'
 
 export interface Payload {
-  /** Without prefix and message indexes. */
+  /** The encoded data, without the schema id prefix and message indexes. */
   readonly bytes: Uint8Array
-  /** Protobuf only: which message it is. The default is the first. */
+  /** Protobuf only: the message indexes. Defaults to the first message. */
   readonly indexes?: readonly number[] | undefined
 }
 
 export interface DecodeOptions {
-  /** Avro's own JSON wraps the value of a union, as in `{"string":"a"}`. That is the default; `plain` gives `"a"`. */
+  /** By default, union values are wrapped as in Avro's JSON encoding (`{"string":"a"}`). `plain` gives `"a"`. */
   readonly unions?: 'wrapped' | 'plain'
   /**
-   * Departs from the standard JSON forms so that the text means only this value: Avro's decimals are numbers, a plain union
-   * names its branch if the value alone does not, and Protobuf shows unknown fields. An Avro string must be UTF-8.
+   * Deviates from the standard JSON forms to make the text unambiguous: Avro decimals are numbers, an unwrapped union
+   * names its branch where necessary, and Protobuf includes unknown fields. Avro strings must be valid UTF-8.
    */
   readonly exact?: boolean
 }
 
-/** A decoded payload with what is needed to write it again. */
+/** A decoded payload, with the information needed to encode it again. */
 export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, unless it is the first. */
   readonly message: string | undefined
-  /** Whether the text encodes to the same bytes. Writers may differ in the order of a map, for example. */
+  /**
+   * Whether encoding the text gives the same bytes. It may not, for example if a writer ordered map entries
+   * differently.
+   */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
-  /** Protobuf only: the name of the message. The default is the first. */
+  /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /** The interface is defined to use Avro's JSON encoding, so a string of one or two digits is the bytes of a decimal. */
+  /**
+   * Set if the calling API specifies Avro's JSON encoding, so a string of one or two digits is read as the bytes of a
+   * decimal.
+   */
   readonly isStandardJson?: boolean | undefined
 }
 
-/** Work on schemas of clients, away from the event loop. */
+/** Processes client-supplied schemas off the event loop. */
 export interface SchemaService {
   inspect(source: SchemaSource, options?: InspectOptions): Promise<Outcome<SchemaFacts>>
   check(question: CompatibilityQuestion): Promise<Outcome<Verdict>>
-  /** A format that the type of the schema lacks leaves the text as it is. */
+  /** Returns the text unchanged if the schema type does not support the format. */
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
-  /** Gives a JSON text for each payload. */
+  /** Returns a JSON text for each payload. */
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
-  /** Decodes with plain unions and `exact`, and checks the way back. */
+  /** Decodes with unwrapped unions and `exact`, and checks whether the result encodes back to the same bytes. */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
-  /** Gives a payload for each JSON text. Avro's unions may be wrapped or plain. */
+  /** Returns a payload for each JSON text. Avro unions may be wrapped or unwrapped. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>
   close(): Promise<void>
 }

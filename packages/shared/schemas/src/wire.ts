@@ -7,17 +7,17 @@ const GUID_MAGIC = 1
 const GUID_END = 17
 /** Messages are never nested this deep. */
 const INDEXES_MAX = 100
-/** No schema has as many messages as four bytes can count. */
+/** Four varint bytes are enough for the message count of any schema. */
 const VARINT_BYTES_MAX = 4
 
-/** The record headers that may name the schema in place of a prefix. */
+/** The record headers that can identify the schema instead of a payload prefix. */
 export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
 export type SchemaTag = { readonly id: number } | { readonly guid: string }
 
 /**
- * The schema that a key or value names. `header` is the value of its header in `schemaHeaders`, which counts first.
- * Other data can begin like a prefix by chance.
+ * Returns the schema that a key or value refers to. `header` is the value of its `schemaHeaders` header, which takes
+ * precedence. Unrelated data can look like a prefix by chance.
  */
 export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
   const bytes = header ?? data
@@ -27,7 +27,9 @@ export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): Sch
   return { id: (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]! }
 }
 
-/** The payload of a key or value, once the type of its schema is known. Undefined if tag or indexes are malformed. */
+/**
+ * Extracts the payload of a key or value, given its schema type. Returns undefined if the tag or indexes are malformed.
+ */
 export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Array | null): Payload | undefined {
   const tagged = header ?? data
   const end = endOfTag(tagged)
@@ -36,7 +38,7 @@ export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Ar
   return payload && header ? { ...payload, bytes: data } : payload
 }
 
-/** A key or value as serializers write it. The payload of a Protobuf schema must have indexes. */
+/** Frames a key or value as serializers do. A Protobuf payload must have indexes. */
 export function framePayload(id: number, { bytes, indexes }: Payload): Buffer {
   const prefix = Buffer.alloc(ID_END, ID_MAGIC)
   prefix.writeInt32BE(id, 1)
@@ -50,7 +52,7 @@ function endOfTag(bytes: Uint8Array): number | undefined {
 
 function readIndexes(bytes: Uint8Array, start: number): Payload | undefined {
   let at = start
-  /** A zigzag varint, or -1 if it is negative, too long or cut off. */
+  /** Reads a zigzag varint. Returns -1 if it is negative, too long or truncated. */
   const next = (): number => {
     let zigzag = 0
     for (let length = 0; length < VARINT_BYTES_MAX && at < bytes.length; length++) {

@@ -21,11 +21,11 @@ describe('compatibility levels', () => {
       ['int', 'long'],
       ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FULL']
     ]
-  ])('after %j, long is allowed by %j', (history, levels) => {
+  ])('after the versions %j, changing to long is allowed by the levels %j', (history, levels) => {
     expect(levelsThatAllow(history, avro('"long"'))).toEqual(levels)
   })
 
-  test('only NONE allows another type of schema', () => {
+  test('only NONE allows changing the schema type', () => {
     expect(levelsThatAllow(['string'], json({ type: 'string' }))).toEqual(['NONE'])
   })
 })

@@ -46,11 +46,11 @@ export const verdictOf = (
   policy?: CompatibilityPolicy
 ) => valueOf(checkCompatibility({ level, policy, candidate, earlier: [{ version: 1, schema: old }] }))
 
-/** The answers for BACKWARD and FORWARD, such as `yes / no`. */
+/** Returns the results for BACKWARD and FORWARD, such as `yes / no`. */
 export const directions = (old: SchemaSource, candidate: SchemaSource, policy?: CompatibilityPolicy): string =>
   (['BACKWARD', 'FORWARD'] as const)
     .map((level) => (verdictOf(old, candidate, level, policy).compatible ? 'yes' : 'no'))
     .join(' / ')
 
-/** A fixed seed, so that a failure shows at every run. */
+/** Uses a fixed seed, so that failures are reproducible. */
 export const runs = (numRuns: number) => ({ numRuns, seed: 1 })

@@ -11,20 +11,20 @@ describe('the wire format', () => {
     ['PROTOBUF', [0], '00 00000102 00 ff'],
     ['PROTOBUF', [1, 0], '00 00000102 04 02 00 ff'],
     ['PROTOBUF', [64], '00 00000102 02 8001 ff']
-  ] as const)('%s with the indexes %j is %s', (type, indexes, framed) => {
+  ] as const)('%s with the indexes %j is framed as %s', (type, indexes, framed) => {
     expect(framePayload(258, { bytes, indexes })).toEqual(hex(framed))
     expect(readSchemaTag(hex(framed))).toEqual({ id: 258 })
     expect(readPayload(type, hex(framed))).toEqual({ bytes, indexes })
   })
 
-  test('a header counts first, and leaves the data whole', () => {
+  test('a header takes precedence, and no prefix is stripped from the data', () => {
     const guid = '00112233-4455-6677-8899-aabbccddeeff'
     const [data, header] = [hex('00 00000001'), hex(`01 ${guid} 02 04`)]
     expect(readSchemaTag(data, header)).toEqual({ guid })
     expect(readPayload('PROTOBUF', data, header)).toEqual({ bytes: data, indexes: [2] })
   })
 
-  test.each(['', '00 000000', '02 00000001'])('"%s" has no tag', (data) => {
+  test.each(['', '00 000000', '02 00000001'])('"%s" has no schema tag', (data) => {
     expect(readSchemaTag(hex(data))).toBeUndefined()
   })
 
@@ -32,7 +32,7 @@ describe('the wire format', () => {
     expect(readPayload('PROTOBUF', hex(`00 00000001 ${indexes}`))).toBeUndefined()
   })
 
-  test('a GUID covers text, references and metadata', () => {
+  test('a GUID depends on the text, references and metadata', () => {
     const parts = { text: '"int"', references: [{ name: 'n', subject: 's', version: 2 }] }
     expect(hex(schemaGuid(parts))).toEqual(createHash('md5').update('"int"ns\0\0\0\x02').digest())
     const metadata = { properties: { c: 'd', a: 'b' }, tags: { f: ['Y', 'X'] } }

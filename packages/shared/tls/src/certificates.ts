@@ -6,7 +6,7 @@ import { readPemStore } from './pem-store.ts'
 import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Kafka's keys that say where keys and certificates are. Clients have the same. */
+/** Kafka's config keys that locate private keys and certificates. Clients use the same keys. */
 export const storeKeys = [
   'ssl.key.password',
   'ssl.keystore.certificate.chain',
@@ -22,25 +22,25 @@ export type StoreValues = Pick<BrokerConfigValues, (typeof storeKeys)[number]>
 
 /** The certificates of one end of a connection. */
 export interface Certificates {
-  /** Its private key with its certificates; undefined when no key store is set. */
+  /** The private key and its certificate chain. Undefined if no key store is configured. */
   readonly own: Identity | undefined
-  /** Those that it trusts; undefined when no trust store is set. */
+  /** The trusted certificates. Undefined if no trust store is configured. */
   readonly trusted: readonly X509Certificate[] | undefined
 }
 
 export type ReadFile = (path: string) => Promise<Buffer>
 
-/** The value of a key; an empty one is as good as none. */
+/** Returns the value of a key. An empty value is treated as unset. */
 const given = (values: StoreValues, key: keyof StoreValues): string | undefined =>
   values[key] === '' ? undefined : values[key]
 
-/** The files that the values name. */
+/** Returns the paths of the configured store files. */
 export function storeFiles(values: StoreValues): string[] {
   const paths = [given(values, 'ssl.keystore.location'), given(values, 'ssl.truststore.location')]
   return paths.filter((path) => path !== undefined).map((path) => resolve(path))
 }
 
-/** Loads the key store and the trust store. Rejects with a StoreError that says what to change. */
+/** Loads the key store and the trust store. Rejects with a StoreError that explains what to fix. */
 export async function loadCertificates(values: StoreValues, readFile: ReadFile): Promise<Certificates> {
   return { own: await loadOwn(values, readFile), trusted: await loadTrusted(values, readFile) }
 }
@@ -79,7 +79,7 @@ async function loadTrusted(values: StoreValues, readFile: ReadFile): Promise<rea
 const both = (one: string, other: string): StoreError =>
   new StoreError(`${one} and ${other} are both set: remove one of them`)
 
-/** Java takes the key that suits a client; here it is the first one. */
+/** Java selects the key that suits each client. Gregor always uses the first key. */
 function firstOf(store: StoreContent): Identity {
   const [identity] = store.identities()
   if (identity !== undefined) return identity
@@ -91,7 +91,7 @@ function trustedIn({ trusted }: StoreContent): readonly X509Certificate[] {
   return trusted
 }
 
-/** Begins the messages of errors with the place that they are about. */
+/** Prefixes error messages with the location of the store. */
 async function inStore<Value>(place: string, read: () => Promise<Value>): Promise<Value> {
   try {
     return await read()
@@ -104,10 +104,12 @@ async function inStore<Value>(place: string, read: () => Promise<Value>): Promis
 
 const JKS_MAGIC = 0xfeedfeed
 const JCEKS_MAGIC = 0xcececece
-/** A sequence in DER. */
+/** The DER tag of a SEQUENCE. */
 const SEQUENCE_TAG = 0x30
 
-/** Opens a store by its content: users' `ssl.keystore.type` is often wrong, since Java overlooks that, too. */
+/**
+ * Detects the store type from its content. `ssl.keystore.type` is often set incorrectly, because Java tolerates that.
+ */
 async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<StoreContent> {
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
   if (magic === JKS_MAGIC) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)

@@ -1,12 +1,12 @@
-/** A value in DER, the binary form of certificates (X.690). */
+/** A DER value, the binary encoding of certificates (X.690). */
 export interface DerValue {
   readonly tag: number
   readonly content: Buffer
-  /** Tag, length and content. */
+  /** The complete encoding: tag, length and content. */
   readonly whole: Buffer
 }
 
-/** The values that follow each other in `bytes`, such as the content of a sequence. Throws a RangeError when it is no DER. */
+/** Parses consecutive values, such as the content of a sequence. Throws a RangeError if `bytes` is not valid DER. */
 export function derValues(bytes: Buffer): DerValue[] {
   const found: DerValue[] = []
   for (let at = 0; at < bytes.length; at += found.at(-1)!.whole.length) found.push(firstValue(bytes.subarray(at)))
@@ -16,7 +16,10 @@ export function derValues(bytes: Buffer): DerValue[] {
 const CONSTRUCTED = 0x20
 const INDEFINITE_LENGTH = 0x80
 
-/** The value at the beginning of `bytes`. Key stores may be in BER, where two zeros can end a value in place of a length. */
+/**
+ * Parses the first value in `bytes`. Key stores may use BER, where a value can end with two zero bytes instead of
+ * having a length.
+ */
 export function firstValue(bytes: Buffer): DerValue {
   const tag = bytes.readUInt8(0)
   if (bytes[1] === INDEFINITE_LENGTH) {
@@ -37,7 +40,7 @@ export function octetsOf({ tag, content }: DerValue): Buffer {
 
 export const integerOf = ({ content }: DerValue): number => content.readUIntBE(0, content.length)
 
-/** Below 128 the length is one byte; else that byte counts the bytes of the length. */
+/** A length below 128 takes one byte. Otherwise the first byte gives the number of length bytes that follow. */
 function lengthAt(bytes: Buffer, at: number): { readonly start: number; readonly length: number } {
   const first = bytes.readUInt8(at)
   if (first < 0x80) return { start: at + 1, length: first }
@@ -45,7 +48,7 @@ function lengthAt(bytes: Buffer, at: number): { readonly start: number; readonly
   return { start: at + 1 + size, length: bytes.readUIntBE(at + 1, size) }
 }
 
-/** An object identifier in dots: 2.5.4.3. */
+/** Formats an object identifier in dotted notation, such as 2.5.4.3. */
 export function oidText(content: Buffer): string {
   const numbers: number[] = []
   let value = 0

@@ -1,13 +1,13 @@
-/** A regular expression of Java in the syntax of RE2, with the same meaning for texts without line breaks. */
+/** A Java regular expression translated to RE2 syntax. It matches the same way on text without line breaks. */
 export interface TranslatedPattern {
   readonly source: string
-  /** The numbers of the named groups. */
+  /** The group number of each named group. */
   readonly groupNumbers: ReadonlyMap<string, number>
 }
 
-/** Throws an Error that names the construct which RE2 lacks or would interpret differently. */
+/** Throws an Error that names any construct that RE2 does not support or would interpret differently. */
 export function translateJavaPattern(pattern: string): TranslatedPattern {
-  // Java also resolves \Q…\E before it parses.
+  // Java also expands \Q…\E before parsing.
   const unquoted = pattern.replaceAll(/\\Q(.*?)(?:\\E|$)|\\./gsu, (escape, quoted?: string) =>
     quoted === undefined ? escape : Array.from(quoted, (character) => literal(character.codePointAt(0)!)).join('')
   )
@@ -19,7 +19,10 @@ interface Part {
   readonly canBeEmpty: boolean
 }
 
-/** Java's predefined classes, as the content of brackets. All of them are ASCII, except for horizontal and vertical space. */
+/**
+ * Java's predefined character classes, without the enclosing brackets. All are ASCII-only, except horizontal and
+ * vertical whitespace.
+ */
 const namedClasses: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'Lower Upper ASCII Alpha Digit Alnum Punct Graph Print Blank Cntrl XDigit Space'.split(' ').flatMap((name) => [
@@ -77,7 +80,7 @@ class Translator {
     const [quantifier, sign, min] = this.#take(/^(?:([*+?])|\{(\d+)(?:,\d*)?\})\??/) ?? []
     if (quantifier === undefined) return atom
     if (this.#rest.startsWith('+')) throw new Error(`the possessive quantifier ${quantifier}+ is not supported`)
-    // The two libraries would leave different texts in the groups.
+    // Java and RE2 would capture different text in the groups.
     if (atom.canBeEmpty && sign !== '?') throw new Error(`${quantifier} repeats something that can be empty`)
     const isOptional = sign === undefined ? Number(min) === 0 : sign !== '+'
     return { source: `(?:${atom.source})${quantifier}`, canBeEmpty: atom.canBeEmpty || isOptional }
@@ -109,7 +112,7 @@ class Translator {
     return { source: isCapturing ? `(${source})` : `(?:${source})`, canBeEmpty }
   }
 
-  /** The flags d, m and s are only about line breaks. */
+  /** The flags d, m and s affect only line breaks. */
   #takeFlags(syntax: RegExp): boolean {
     const [whole, on = '', off = ''] = this.#take(syntax) ?? []
     const [unsupported] = /[^idmsu]/.exec(on + off) ?? []
@@ -132,14 +135,14 @@ class Translator {
     return content
   }
 
-  /** A character, a range or a predefined class, as the content of brackets. */
+  /** Translates a character, range or predefined class for use inside brackets. */
   #item(allowsRange: boolean): string {
     const [, name] = this.#take(/^\\([dDwWsShv]|[pP](?:\{[^}]*\}|[A-Z]))/) ?? []
     if (name !== undefined) return this.#namedClass(name)
     const first = this.#character()
     const last = allowsRange && this.#take(/^-(?![[\]])/) ? this.#character() : first
     const ranges = [[first, last] as const]
-    // Without the flag u, Java ignores case only in ASCII. RE2 would also take Ü for ü, and the Kelvin sign for k.
+    // Without the u flag, Java ignores case only for ASCII. RE2 would also match Ü with ü, and the Kelvin sign with k.
     for (const letters of this.#flags.has('i') ? asciiLetters : []) {
       const [from, to] = [Math.max(first, letters.first), Math.min(last, letters.last)]
       if (from <= to) ranges.push([from + letters.toOtherCase, to + letters.toOtherCase])
@@ -151,7 +154,7 @@ class Translator {
     if (this.#flags.has('i') && /^p\{(?:Lower|Upper|L[lut])\}/i.test(name)) {
       throw new Error(`\\${name} is not supported together with the flag i`)
     }
-    // RE2 knows Unicode's categories, such as \p{L}, by the same names as Java, and refuses Java's other names.
+    // RE2 uses the same names as Java for Unicode categories such as \p{L}, and rejects Java's other property names.
     return namedClasses[name] ?? `\\${name}`
   }
 

@@ -4,7 +4,7 @@ import { derValues, firstValue } from './der.ts'
 import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Reads Java's own format. Without a password nothing checks that the store is unchanged, as in Java. */
+/** Reads a JKS store. As in Java, the store's integrity is not checked if no password is given. */
 export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreContent {
   const entries = attempt('ssl.keystore.password or ssl.truststore.password', () =>
     parseJks(bytes, passwords.store ?? '')
@@ -19,7 +19,7 @@ export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreCon
   })
   return {
     identities: () => entries.filter((entry) => 'chain' in entry).map(open),
-    // As in Java, the certificate of a key is trusted, and not those who signed it.
+    // As in Java, a key entry's own certificate is trusted, but its issuers are not.
     trusted: entries.flatMap((entry) => {
       const certificate = 'chain' in entry ? entry.chain[0] : entry.cert
       return certificate === undefined ? [] : [new X509Certificate(certificate.value)]
@@ -30,8 +30,8 @@ export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreCon
 const SHA1_BYTES = 20
 
 /**
- * Undoes the JDK's key protection: a salt, the key XORed with a chain of SHA-1 hashes, and a checksum. The library would refuse keys
- * other than RSA, DSA and EC.
+ * Reverses the JDK's key protection: a salt, the key XORed with a chain of SHA-1 hashes, and a checksum. The library
+ * would reject keys other than RSA, DSA and EC.
  */
 function decryptKey(protectedKey: Buffer, password: string): Buffer {
   const { content } = derValues(firstValue(protectedKey).content)[1]!
@@ -48,7 +48,7 @@ function decryptKey(protectedKey: Buffer, password: string): Buffer {
   return key
 }
 
-/** The library tells a wrong password and a damaged file alike. */
+/** The library reports a wrong password and a damaged file with the same error. */
 function attempt<Value>(password: string, read: () => Value): Value {
   try {
     return read()

@@ -37,33 +37,38 @@ export interface ListenerTlsOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Throws an Error when Node cannot use them. */
+  /** Throws an Error if Node cannot use the parameters. */
   readonly tryParameters: (parameters: TlsParameters) => void
-  /** Why new certificates must not replace those of `tls`, besides what holds for all; undefined = they may. */
+  /**
+   * An additional check of replacement certificates. Returns the reason to reject them, or undefined to accept them.
+   */
   readonly refuseNew?: (next: Certificates, tls: ListenerTls) => string | undefined
 }
 
-/** What is in use: replaced as a whole. */
+/** The certificates in use. They are always replaced together. */
 interface Loaded extends Certificates {
   readonly own: Identity
   readonly parameters: TlsParameters
-  /** Tells whether the files have changed since. */
+  /** A fingerprint of the files, used to detect changes. */
   readonly state: string
 }
 
-/** The certificates of a listener, and whom it takes its clients for. */
+/** Holds a listener's certificates and maps client certificates to principals. */
 export class ListenerTls {
   #options: ListenerTlsOptions
   readonly #nameOf: NameMapping
   readonly #refusals: Counter
   readonly #onReplaced: ((parameters: TlsParameters) => void)[] = []
   #loaded: Loaded
-  /** Why the present files are not in use. */
+  /** Why the current files were rejected. */
   #refusal: string | undefined
-  /** Files that could not be loaded, and when to try them again although they have not changed: a password can take a second. */
-  #unusable: { readonly state: string; readonly againMs: number } | undefined
+  /**
+   * Files that failed to load, and when to retry if they are unchanged. Retries are delayed because decryption can take
+   * a second.
+   */
+  #unusable: { readonly state: string; readonly retryAtMs: number } | undefined
 
-  /** Loads the certificates. Rejects with a StoreError that says what to change. */
+  /** Loads the certificates. Rejects with a StoreError that explains what to fix. */
   static async open(options: ListenerTlsOptions): Promise<ListenerTls> {
     const { listener, values } = options
     try {
@@ -93,7 +98,7 @@ export class ListenerTls {
     return this.#loaded.parameters
   }
 
-  /** The certificate that clients see. */
+  /** The certificate presented to clients. */
   get certificate(): X509Certificate {
     return this.#loaded.own.chain[0]!
   }
@@ -102,34 +107,36 @@ export class ListenerTls {
     return this.#loaded
   }
 
-  /** Calls `use` with new certificates when the files have changed: new connections are to have them. */
+  /** Calls `use` whenever the certificates are reloaded, so that new connections can use them. */
   onReplaced(use: (parameters: TlsParameters) => void): void {
     this.#onReplaced.push(use)
   }
 
-  /** The user whom a client's certificate names; otherwise why it names none. */
+  /** Returns the principal for a client certificate, or the reason why it has none. */
   userOf(certificate: X509Certificate): Result<string, string> {
     const subject = subjectName(certificate)
     const name = this.#nameOf(subject)
     return name === undefined ? err(`no rule in ssl.principal.mapping.rules matches ${printable(subject)}`) : ok(name)
   }
 
-  /** From now on the stores are those that these values name, if they can work. */
+  /** Switches to the stores configured in `values`, provided that they are usable. */
   async setValues(values: ListenerTlsValues): Promise<void> {
     this.#options = { ...this.#options, values }
     this.#unusable = undefined
     await this.refresh()
   }
 
-  /** Loads the certificates again if their files or the values have changed. Those that cannot work are not used. */
+  /**
+   * Reloads the certificates if their files or settings have changed. Keeps the old ones if the new ones are unusable.
+   */
   async refresh(): Promise<void> {
     const { listener, logger, clock } = this.#options
     try {
       const state = await stateOf(this.#options)
       if (state === this.#loaded.state) return
       const nowMs = clock.monotonicMs()
-      if (state === this.#unusable?.state && nowMs < this.#unusable.againMs) return
-      this.#unusable = { state, againMs: nowMs + RETRY_MS }
+      if (state === this.#unusable?.state && nowMs < this.#unusable.retryAtMs) return
+      this.#unusable = { state, retryAtMs: nowMs + RETRY_MS }
       const next = await load(this.#options, state)
       const problem =
         problemOf(next.own, { before: this.#loaded.own, nowMs: clock.wallMs() }) ??
@@ -142,7 +149,7 @@ export class ListenerTls {
       logger.info({ listener, serialNumber, validTo }, 'new connections use the new certificate')
     } catch (error) {
       const { message } = asError(error)
-      // It is tried again until it works, and told once.
+      // Loading is retried until it succeeds, but each error is logged only once.
       if (message === this.#refusal) return
       this.#refusal = message
       this.#refusals.inc()
@@ -151,7 +158,7 @@ export class ListenerTls {
   }
 }
 
-/** `state`: that of the files before they are read, so that a change in the meantime is found the next time. */
+/** `state` is taken before the files are read, so that a concurrent change is detected on the next refresh. */
 async function load(options: ListenerTlsOptions, state: string): Promise<Loaded> {
   const { values, fileSystem, tryParameters } = options
   const certificates = await loadCertificates(values, (path) => fileSystem.readFile(path))
@@ -183,7 +190,10 @@ function compileRules(text: string): NameMapping {
   }
 }
 
-/** The values, and size and time of each file. Kubernetes replaces a link to the folder, which shows in them, too. */
+/**
+ * Fingerprints the settings and each file's size and modification time. This also detects Kubernetes swapping a
+ * directory symlink.
+ */
 async function stateOf({ values, fileSystem }: ListenerTlsOptions): Promise<string> {
   const states = storeFiles(values).map(async (path) => {
     const found = await fileSystem.stat(path)
@@ -194,7 +204,7 @@ async function stateOf({ values, fileSystem }: ListenerTlsOptions): Promise<stri
 
 const endMs = ({ chain }: Identity): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)))
 
-/** Why a new certificate must not replace the one in use. */
+/** Returns the reason why a new certificate must not replace the current one, if any. */
 function problemOf(
   next: Identity,
   { before, nowMs }: { readonly before: Identity; readonly nowMs: number }

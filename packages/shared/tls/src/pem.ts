@@ -1,19 +1,19 @@
 const block = /-----BEGIN ([A-Z0-9 ]+)-----([\s\S]*?)-----END \1-----/g
 
-/** A part of a text in PEM. */
+/** One block of a PEM file. */
 export interface PemBlock {
-  /** CERTIFICATE, PRIVATE KEY … */
+  /** The block type, such as CERTIFICATE or PRIVATE KEY. */
   readonly label: string
   readonly text: string
 }
 
 /**
- * The parts of a text in PEM, without what stands between them. In a config value such a text is on one line, which OpenSSL does not
- * read: the lines are made anew.
+ * Extracts the blocks of a PEM text. A config value has the text on a single line, which OpenSSL cannot read, so the
+ * line breaks are restored.
  */
 export function pemBlocks(text: string): PemBlock[] {
   return Array.from(text.matchAll(block), ([whole, label = '', content = '']) => {
-    // Keys in OpenSSL's own encryption have headers, which need their lines.
+    // Keys in OpenSSL's legacy encrypted format have headers, whose line breaks must be preserved.
     const lines = content.includes(':') ? undefined : content.replaceAll(/\s/g, '').match(/.{1,64}/g)
     return {
       label,
@@ -25,6 +25,6 @@ export function pemBlocks(text: string): PemBlock[] {
   })
 }
 
-/** Certificates in DER as PEM. */
+/** Encodes DER data as a PEM block. */
 export const pemOf = (label: string, der: Buffer): string =>
   pemBlocks(`-----BEGIN ${label}-----${der.toString('base64')}-----END ${label}-----`)[0]!.text

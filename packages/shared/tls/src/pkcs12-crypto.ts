@@ -15,7 +15,7 @@ const pbes2Ciphers: Readonly<Record<string, Cipher>> = {
   '2.16.840.1.101.3.4.1.42': ['aes-256-cbc', 32],
   '1.2.840.113549.3.7': ['des-ede3-cbc', 24]
 }
-/** Those of old JDKs and of OpenSSL 1. */
+/** Ciphers used by old JDKs and OpenSSL 1. */
 const legacyCiphers: Readonly<Record<string, Cipher>> = {
   '1.2.840.113549.1.12.1.3': ['des-ede3-cbc', 24],
   '1.2.840.113549.1.12.1.4': ['des-ede-cbc', 16],
@@ -45,7 +45,10 @@ const macDigests: Readonly<Record<string, Digest>> = {
 const SEQUENCE_TAG = 0x30
 const Purpose = { key: 1, iv: 2, mac: 3 } as const
 
-/** Throws a StoreError if the algorithm is not supported. A wrong password gives another error, or rarely random bytes. */
+/**
+ * Throws a StoreError if the algorithm is unsupported. A wrong password causes a different error or, rarely, garbage
+ * output.
+ */
 export function decrypt(algorithm: DerValue, data: Buffer, password: string): Buffer {
   const [id, parameters] = derValues(algorithm.content)
   if (oidText(id!.content) === pbes2) return decryptPbes2(parameters!, data, password)
@@ -56,8 +59,8 @@ export function decrypt(algorithm: DerValue, data: Buffer, password: string): Bu
   return name === 'rc2' ? decryptRc2(key, iv, data) : decipher(name, { key, iv }, data)
 }
 
-/** Whether the checksum of a store fits the password; undefined if its algorithm is unknown. */
-export function macFits(macData: DerValue, content: Buffer, password: string): boolean | undefined {
+/** Whether the store's MAC matches the password. Returns undefined if the MAC algorithm is unknown. */
+export function macMatches(macData: DerValue, content: Buffer, password: string): boolean | undefined {
   const [info, salt, iterations] = derValues(macData.content)
   const [algorithm, expected] = derValues(info!.content)
   const digest = macDigests[oidText(derValues(algorithm!.content)[0]!.content)]
@@ -91,7 +94,7 @@ function decipher(name: string, { key, iv }: { readonly key: Buffer; readonly iv
   return Buffer.concat([cipher.update(data), cipher.final()])
 }
 
-/** OpenSSL 3 has no RC2. */
+/** Implemented here because OpenSSL 3 does not provide RC2. */
 function decryptRc2(key: Buffer, iv: Buffer, data: Buffer): Buffer {
   const cipher = forge.rc2.createDecryptionCipher(key.toString('latin1'), key.length * 8)
   cipher.start(iv.toString('latin1'))
@@ -117,7 +120,7 @@ function deriveBytes({ password, salt, iterations, digest }: KeySource, purpose:
     let bytes: Buffer = Buffer.concat([Buffer.alloc(blockBytes, purpose), input])
     for (let round = 0; round < iterations; round++) bytes = hash(name, bytes, 'buffer')
     output = Buffer.concat([output, bytes])
-    // Each block of the input is a big-endian number, to which the repeated hash and 1 are added.
+    // Treat each input block as a big-endian number, and add the repeated hash plus 1.
     for (let at = input.length - 1, carry = 0; at >= 0; at--) {
       const inBlock = at % blockBytes
       carry = (inBlock === blockBytes - 1 ? 1 : carry >> 8) + input[at]! + bytes[inBlock % bytes.length]!

@@ -1,6 +1,6 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { type DerValue, derValues, firstValue, octetsOf, oidText } from './der.ts'
-import { decrypt, macFits } from './pkcs12-crypto.ts'
+import { decrypt, macMatches } from './pkcs12-crypto.ts'
 import { type Identity, identityOf, type StoreContent, type StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
@@ -11,7 +11,7 @@ const Oid = {
   certificateBag: '1.2.840.113549.1.12.10.1.3',
   /** Links a key and its certificate. */
   localKeyId: '1.2.840.113549.1.9.21',
-  /** Java's mark of a certificate that is trusted, and not only part of a chain. */
+  /** Java's attribute for a certificate that is trusted rather than just part of a chain. */
   trusted: '2.16.840.1.113894.746875.1.1'
 } as const
 
@@ -24,8 +24,9 @@ interface Bag {
 const fieldsOf = ({ content }: DerValue): DerValue[] => derValues(content)
 
 /**
- * Reads PKCS12 (RFC 7292), also in the encryption of old JDKs, which OpenSSL refuses. Node could open a newer file by itself, but
- * would trust every certificate in it. Entries other than private keys and certificates are ignored.
+ * Reads a PKCS12 store (RFC 7292), including the encryption of old JDKs that OpenSSL rejects. Node could open newer
+ * files itself, but would trust every certificate in them. Entries other than private keys and certificates are
+ * ignored.
  */
 export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): StoreContent {
   const bags = openBags(bytes, passwords.store)
@@ -41,9 +42,9 @@ export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): Store
   const having = (attribute: string): X509Certificate[] =>
     entries.filter(({ attributes }) => attributes.has(attribute)).map(({ certificate }) => certificate)
   const marked = having(Oid.trusted)
-  // Other tools than Java set no marks: then all are meant, unless the store has a key.
+  // Only Java marks trusted certificates. Without marks, all certificates are trusted unless the store contains a key.
   if (keyBags.length === 0) return { identities, trusted: marked.length > 0 ? marked : certificates }
-  // As in Java, the certificate of a key is trusted, and not those who signed it.
+  // As in Java, a key entry's own certificate is trusted, but its issuers are not.
   const linked = having(Oid.localKeyId)
   return {
     identities,
@@ -57,8 +58,8 @@ function openBags(bytes: Buffer, password: string | undefined): Bag[] {
     return fieldsOf(derValues(content)[0]!).flatMap((part) => bagsOf(part, password ?? ''))
   } catch (cause) {
     if (cause instanceof StoreError) throw cause
-    // The checksum takes as long as the decryption, so it only serves to explain a failure.
-    if (macData !== undefined && macFits(macData, content, password ?? '') === true) {
+    // Verifying the MAC takes as long as decrypting, so it is done only to explain a failure.
+    if (macData !== undefined && macMatches(macData, content, password ?? '') === true) {
       throw new StoreError('cannot be read, although its password is correct: convert it to PEM', { cause })
     }
     const why =
@@ -96,7 +97,7 @@ function decryptPart(encryptedData: DerValue, password: string): Buffer {
   return decrypt(algorithm!, octetsOf(data!), password)
 }
 
-/** keytool ignores -keypass for PKCS12, so many files set an ssl.key.password that the key does not have. */
+/** keytool ignores -keypass for PKCS12, so many configs set an ssl.key.password that does not match the key. */
 function openKey({ type, value }: Bag, passwords: StorePasswords): KeyObject {
   const read = (key: Buffer): KeyObject => createPrivateKey({ key, format: 'der', type: 'pkcs8' })
   if (type === Oid.keyBag) return read(value.whole)

@@ -2,18 +2,21 @@ import { asError } from '@gregor/base'
 import { RE2JS } from 're2js'
 import { translateJavaPattern } from './java-pattern.ts'
 
-/** The principal's name for a certificate's; undefined when no rule fits. */
+/** Maps a certificate subject to a principal name. Returns undefined if no rule matches. */
 export type NameMapping = (subject: string) => string | undefined
 
-/** `RULE:pattern/replacement/[L|U]`, where a slash inside is `\/`; then a comma or the end. Kafka ignores empty rules. */
+/**
+ * Matches `RULE:pattern/replacement/[L|U]`, with slashes escaped as `\/`, up to a comma or the end. Kafka ignores empty
+ * rules.
+ */
 const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))?\s*(?:,|$)/y
 
-/** What Java takes for the end of a line. */
+/** The characters that Java treats as line terminators. */
 const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
- * Compiles `ssl.principal.mapping.rules` (KIP-371): the first rule whose pattern matches the whole name decides. Throws an Error
- * that names the rule which is wrong. A rule gives the same name as in Kafka, or is refused.
+ * Compiles `ssl.principal.mapping.rules` (KIP-371). The first rule whose pattern matches the whole subject applies. A
+ * rule either gives the same principal as in Kafka, or is rejected with an Error that names it.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []
@@ -31,7 +34,7 @@ export function compileMappingRules(text: string): NameMapping {
   }
   return (subject) => {
     for (const rule of rules) {
-      // At line breaks `.` and `$` differ from Java's, so that another rule than in Kafka could decide.
+      // `.` and `$` treat line breaks differently than in Java, so a different rule might match than in Kafka.
       if (rule !== wholeName && lineBreak.test(subject)) return undefined
       const name = rule(subject)
       if (name !== undefined) return name
@@ -77,8 +80,8 @@ function compilePattern(pattern: string): CompiledPattern {
 type ReplacementPart = string | number
 
 /**
- * Reads the syntax of Java's Matcher.replaceAll: `$1`, `${name}`, and a backslash before a literal character. For a group that does
- * not exist, Kafka would refuse all clients or give all of them the same name.
+ * Parses the syntax of Java's Matcher.replaceAll: `$1`, `${name}` and backslash escapes. A reference to a missing group
+ * is an error, because Kafka would then reject all clients or give them all the same name.
  */
 function parseReplacement(replacement: string, { pattern, regex, groupNumbers }: CompiledPattern): ReplacementPart[] {
   const groupCount = regex.groupCount()
@@ -86,7 +89,7 @@ function parseReplacement(replacement: string, { pattern, regex, groupNumbers }:
   return [...tokens].flatMap(([token, escaped, digits, name]): ReplacementPart[] => {
     if (token === '$') throw new Error(`in the replacement ${replacement}, $ must be followed by a number or by {name}`)
     if (digits === undefined && name === undefined) return [escaped ?? token]
-    // Digits belong to the number as long as there is such a group: with one group, $10 is group 1 and a zero.
+    // Digits are consumed as long as the group exists: with one group, $10 means group 1 followed by a zero.
     let length = digits?.length ?? 0
     while (length > 1 && Number(digits!.slice(0, length)) > groupCount) length--
     const group = digits === undefined ? groupNumbers.get(name!) : Number(digits.slice(0, length))
@@ -96,7 +99,10 @@ function parseReplacement(replacement: string, { pattern, regex, groupNumbers }:
   })
 }
 
-/** As in Kafka, every match is replaced. The first need not be the whole name, and an empty one at the end counts, too. */
+/**
+ * As in Kafka, every match is replaced. The first match need not cover the whole name, and an empty match at the end is
+ * replaced too.
+ */
 function replaceAll(subject: string, regex: RE2JS, parts: readonly ReplacementPart[]): string {
   const matcher = regex.matcher(subject)
   let result = ''

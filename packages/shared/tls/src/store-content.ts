@@ -1,6 +1,6 @@
 import type { KeyObject, X509Certificate } from 'node:crypto'
 
-/** A private key with the certificates that vouch for it: its own first, then that of each issuer. */
+/** A private key and its certificate chain, leaf certificate first. */
 export interface Identity {
   readonly key: KeyObject
   readonly chain: readonly X509Certificate[]
@@ -8,19 +8,22 @@ export interface Identity {
 
 export interface StorePasswords {
   readonly store: string | undefined
-  /** That of the private key, if it has its own. */
+  /** The private key's password, if it differs from the store's. */
   readonly key: string | undefined
 }
 
-/** What a store has, whatever its format. */
+/** The contents of a store, independent of its format. */
 export interface StoreContent {
-  /** Its private keys, which a store of trusted certificates need not open. */
+  /** Returns the private keys. They are decrypted lazily, because a trust store does not need them. */
   readonly identities: () => readonly Identity[]
-  /** Certificates whose owners, and those whom they vouch for, are trusted. */
+  /** The certificates to use as trust anchors. */
   readonly trusted: readonly X509Certificate[]
 }
 
-/** A private key with its certificates, which may come in any order and with others. Undefined when none fits the key. */
+/**
+ * Builds the chain for a private key from an unordered list that may include unrelated certificates. Returns undefined
+ * if none matches the key.
+ */
 export function identityOf(key: KeyObject, certificates: readonly X509Certificate[]): Identity | undefined {
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key))
   if (own === undefined) return undefined

@@ -1,4 +1,7 @@
-/** Why a store cannot be used and what to do, for the end of a sentence that begins with its name. */
+/**
+ * Explains why a store is unusable and how to fix it. The message completes a sentence that starts with the store's
+ * name.
+ */
 export class StoreError extends Error {
   override readonly name = 'StoreError'
 }

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import type { X509Certificate } from 'node:crypto'
 import { type DerValue, derValues, oidText } from './der.ts'
 
-/** The parts of a name that have a short name in RFC 2253; others are written as numbers. */
+/** Attribute types that have a short name in RFC 2253. All other types are written as OIDs. */
 const shortNames: ReadonlyMap<string, string> = new Map([
   ['2.5.4.3', 'CN'],
   ['2.5.4.6', 'C'],
@@ -15,13 +15,13 @@ const shortNames: ReadonlyMap<string, string> = new Map([
   ['0.9.2342.19200300.100.1.25', 'DC']
 ])
 
-/** In a certificate's body a version may come first; then the subject is the fifth value after it. */
+/** A certificate body may start with an optional version. The subject is the fifth value after the version. */
 const VERSION_TAG = 0xa0
 const SUBJECT_INDEX = 4
 
 /**
- * The subject of a certificate as Java spells it (RFC 2253), which is how mapping rules, ACLs and `super.users` made for Kafka name
- * it: `CN=alice,OU=shop,O=Example`.
+ * Formats a certificate's subject as Java does (RFC 2253), for example `CN=alice,OU=shop,O=Example`. Mapping rules,
+ * ACLs and `super.users` written for Kafka use this format.
  */
 export function subjectName({ raw }: X509Certificate): string {
   const [certificate] = derValues(raw)
@@ -31,7 +31,7 @@ export function subjectName({ raw }: X509Certificate): string {
   return derValues(subject.content).toReversed().map(partText).join(',')
 }
 
-/** Parts that belong together, as in `CN=alice+UID=7`. */
+/** Formats one relative distinguished name, which may have several attributes, as in `CN=alice+UID=7`. */
 function partText({ content }: DerValue): string {
   return derValues(content)
     .map((attribute) => {
@@ -48,11 +48,11 @@ const BMP_STRING_TAG = 0x1e
 /** UTF8String, PrintableString, T61String, IA5String and GeneralString. */
 const byteStringTags: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b])
 
-/** Undefined for the types that Java writes in hexadecimal. */
+/** Returns undefined for the types that Java writes in hexadecimal. */
 function textOf({ tag, content }: DerValue): string | undefined {
   if (tag === BMP_STRING_TAG && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
   if (!byteStringTags.has(tag)) return undefined
-  // Old authorities write Latin-1. Read as UTF-8, Müller and Möller would be the same user.
+  // Old certificate authorities use Latin-1. Decoded as UTF-8, Müller and Möller would become the same user.
   return content.toString(isUtf8(content) ? 'utf8' : 'latin1')
 }
 

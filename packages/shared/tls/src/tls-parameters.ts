@@ -5,22 +5,22 @@ import { StoreError } from './store-error.ts'
 
 type Version = 'TLSv1.2' | 'TLSv1.3'
 
-/** How one end of a connection speaks TLS, in the form of Node's options. */
+/** The TLS settings of one end of a connection, as Node options. */
 export interface TlsParameters {
-  /** PEM, without a password. */
+  /** The unencrypted private key, in PEM format. */
   readonly key?: string
-  /** PEM: its own certificate, and those that vouch for it. */
+  /** The certificate chain, in PEM format. */
   readonly cert?: string
-  /** PEM. Only certificates that one of these vouches for are accepted; undefined = those that Node knows. */
+  /** The trusted certificates, in PEM format. If undefined, Node's built-in roots are trusted. */
   readonly ca?: string[]
-  /** As in Java, every certificate in `ca` is an anchor, also one that is not self-signed. */
+  /** As in Java, every certificate in `ca` is a trust anchor, even if it is not self-signed. */
   readonly allowPartialTrustChain?: true
   readonly minVersion: Version
   readonly maxVersion: Version
   readonly ciphers?: string
 }
 
-/** Throws a StoreError when no version is left that is safe. */
+/** Throws a StoreError if no secure TLS version is enabled. */
 export function tlsParameters(
   { own, trusted }: Certificates,
   values: Pick<BrokerConfigValues, 'ssl.enabled.protocols' | 'ssl.cipher.suites'>
@@ -52,10 +52,10 @@ export function tlsParameters(
   }
 }
 
-/** Only the names of suites for older versions say how keys are exchanged: TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. */
+/** Only suites before TLS 1.3 include the key exchange in their name, as in TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. */
 const versionOf = (suite: string): Version => (suite.includes('_WITH_') ? 'TLSv1.2' : 'TLSv1.3')
 
-/** Java has IANA's names of cipher suites. OpenSSL has the same for TLS 1.3, and its own for TLS 1.2. */
+/** Java uses the IANA names of cipher suites. OpenSSL uses them for TLS 1.3, but has its own names for TLS 1.2. */
 function opensslName(suite: string): string {
   if (versionOf(suite) === 'TLSv1.3') return suite
   return suite

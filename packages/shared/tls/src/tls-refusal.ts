@@ -1,14 +1,14 @@
 /** Why a handshake failed. */
 export interface TlsRefusal {
-  /** For the metric: one of few. */
+  /** The metric label, from a small fixed set. */
   readonly reason: string
-  /** For the log: what the client did, and what to change. */
+  /** The log text: what the client did and how to fix it. */
   readonly what: string
 }
 
-/** What Node tells of a failed handshake. */
+/** The details that Node reports about a failed handshake. */
 export interface TlsFailure {
-  /** The error of the client's certificate. */
+  /** The verification error for the client's certificate. */
   readonly authorizationError: string | undefined
   readonly code: string | undefined
   readonly message: string
@@ -21,7 +21,7 @@ const badCertificates: ReadonlyMap<string, string> = new Map([
 ])
 const noIssuer = 'is not signed by any certificate in ssl.truststore.location: add its issuer there'
 
-/** By the end of OpenSSL's codes. */
+/** Known failures, matched by the suffix of the OpenSSL error code. */
 const failures: readonly (readonly [code: RegExp, refusal: TlsRefusal])[] = [
   [
     /PEER_DID_NOT_RETURN_A_CERTIFICATE/,
@@ -62,10 +62,10 @@ export function tlsRefusal({ authorizationError, code, message }: TlsFailure): T
   return found?.[1] ?? { reason: 'other', what: `failed the TLS handshake: ${message}` }
 }
 
-/** A name from a certificate, for the log. Whoever issued it could use any characters, also those that begin a line. */
+/** Sanitizes a certificate name for logging. The issuer can put any character in it, including line breaks. */
 export const printable = (name: string): string => name.replaceAll(/\p{Cc}/gu, '?')
 
-/** `subject`: the name in the certificate, if it is known. */
+/** `subject` is the certificate's subject, if known. */
 export function badCertificate(code: string, subject = ''): TlsRefusal {
   const whose =
     subject === '' ? 'presented a certificate that' : `presented the certificate of ${printable(subject)}, which`

@@ -9,12 +9,12 @@ afterAll(() => authority.remove())
 
 const day = 86_400_000
 
-/** Files, a clock, a log and metrics in memory. */
+/** In-memory files, clock, log and metrics. */
 class World {
   readonly files = new Map<string, { content: Buffer; modifiedMs: number }>()
   readonly logged: string[] = []
   readonly values = new Map<string, number>()
-  /** Later than all certificates that the test has issued. */
+  /** A time at which all certificates issued by the test are already valid. */
   nowMs = Date.now() + 600_000
   scrape = (): void => {}
   unreadable = false
@@ -62,10 +62,10 @@ class World {
 
 const read = ({ file }: Pick<IssuedCertificate, 'file'>): Buffer => readFileSync(file)
 
-describe('the certificates of a listener', () => {
+describe('listener certificates', () => {
   const settings = { 'ssl.keystore.location': '/own.pem', 'ssl.truststore.location': '/ca.pem' }
 
-  test('ssl.keystore.location, ssl.truststore.location: new files are used, and the old ones when they cannot work', async () => {
+  test('ssl.keystore.location, ssl.truststore.location: reloads changed files, and keeps the old certificates if they are unusable', async () => {
     const world = new World()
     const other = new CertificateAuthority('Other CA')
     const [first, second] = [authority.issue('/CN=first'), authority.issue('/CN=second')]
@@ -83,7 +83,7 @@ describe('the certificates of a listener', () => {
     expect(tls.certificate.subject).toBe('CN=second')
     expect(used).toEqual([tls.parameters.cert])
 
-    // Half of a change: the new key has come, its certificate has not.
+    // A partial update: the new key has been written, but its certificate has not.
     const key = readFileSync(other.issue('/CN=third').keyFile, 'utf8')
     world.write('/own.pem', key + readFileSync(second.certificateFile, 'utf8'))
     await tls.refresh()
@@ -100,13 +100,13 @@ describe('the certificates of a listener', () => {
     await tls.refresh()
     expect(tls.certificate.subject).toBe('CN=first')
 
-    // A disk that does not answer is no reason to stop.
+    // An unreadable disk must not stop the listener.
     world.unreadable = true
     await tls.refresh()
     expect(world.logged.at(-1)).toContain('permission denied')
   })
 
-  test('other stores can be set while it runs, and the old ones stay when those cannot work', async () => {
+  test('switches to other stores at runtime, and keeps the old stores if the new ones are unusable', async () => {
     const world = new World()
     for (const name of ['first', 'second']) world.write(`/${name}.pem`, read(authority.issue(`/CN=${name}`)))
     const tls = await world.open({ 'ssl.keystore.location': '/first.pem' })
@@ -119,7 +119,7 @@ describe('the certificates of a listener', () => {
     expect(tls.certificate.subject).toBe('CN=first')
   })
 
-  test('files that cannot work are not read again and again, but now and then', async () => {
+  test('retries unusable files periodically instead of on every refresh', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=own')))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })
@@ -132,7 +132,7 @@ describe('the certificates of a listener', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('a new certificate that has expired is not used; one in use is, and the metric says so', async () => {
+  test('rejects an expired replacement, but keeps using an expired current certificate and reports it in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })
@@ -149,30 +149,42 @@ describe('the certificates of a listener', () => {
   })
 
   test.each<[string, Readonly<Record<string, string>>, string]>([
-    ['no key store', {}, 'it needs a certificate: set ssl.keystore.location'],
+    ['a missing key store', {}, 'it needs a certificate: set ssl.keystore.location'],
     ['a missing file', { 'ssl.keystore.location': '/none' }, 'ssl.keystore.location=/none does not exist'],
     ['a file without a key', { 'ssl.keystore.location': '/ca.pem' }, '/ca.pem has no private key'],
-    ['another file', { 'ssl.keystore.location': '/text' }, '/text is not a PEM, PKCS12 or JKS store'],
-    ['a password for PEM', { ...settings, 'ssl.keystore.password': 'x' }, 'is a PEM file, which has no store password'],
-    ['a key alone', { 'ssl.keystore.key': 'x' }, 'ssl.keystore.key also needs ssl.keystore.certificate.chain'],
-    ['two stores', { ...settings, 'ssl.keystore.key': 'x' }, 'ssl.keystore.location and ssl.keystore.key are both set'],
+    ['a file that is not a store', { 'ssl.keystore.location': '/text' }, '/text is not a PEM, PKCS12 or JKS store'],
     [
-      'no trust store',
+      'a store password for a PEM file',
+      { ...settings, 'ssl.keystore.password': 'x' },
+      'is a PEM file, which has no store password'
+    ],
+    [
+      'a key without a certificate',
+      { 'ssl.keystore.key': 'x' },
+      'ssl.keystore.key also needs ssl.keystore.certificate.chain'
+    ],
+    [
+      'conflicting key stores',
+      { ...settings, 'ssl.keystore.key': 'x' },
+      'ssl.keystore.location and ssl.keystore.key are both set'
+    ],
+    [
+      'a missing trust store',
       { 'ssl.keystore.location': '/own.pem', 'ssl.client.auth': 'required' },
       '(ssl.client.auth=required), and therefore needs ssl.truststore.location'
     ],
-    ['unknown ciphers', { ...settings, 'ssl.cipher.suites': 'NONE' }, 'TLS cannot use ssl.cipher.suites'],
+    ['an unknown cipher', { ...settings, 'ssl.cipher.suites': 'NONE' }, 'TLS cannot use ssl.cipher.suites'],
     [
-      'old versions only',
+      'an outdated TLS version',
       { ...settings, 'ssl.enabled.protocols': 'TLSv1' },
       'ssl.enabled.protocols must include TLSv1.3'
     ],
     [
-      'a wrong rule',
+      'an invalid mapping rule',
       { ...settings, 'ssl.principal.mapping.rules': 'CN' },
       'ssl.principal.mapping.rules: "CN" is not a valid rule'
     ]
-  ])('%s stops the start, with what to do', async (_, given, message) => {
+  ])('%s fails startup with an actionable error', async (_, given, message) => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=own')))
     world.write('/ca.pem', read(authority))

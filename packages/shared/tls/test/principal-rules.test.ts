@@ -3,24 +3,24 @@ import { compileMappingRules } from '../src/principal-rules.ts'
 
 const subject = 'CN=kafka1.example.com,OU=ServiceUsers,O=Example,C=US'
 
-describe('rules that map a certificate to a user', () => {
+describe('principal mapping rules', () => {
   test.each([
     ['DEFAULT', subject, subject],
     ['', subject, undefined],
     ['RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/', subject, 'kafka1.example.com'],
     ['RULE:^CN=(.*?),OU=(.*?),O=(.*?),C=(.*?)$/$1@$2/L', subject, 'kafka1.example.com@serviceusers'],
     ['RULE:^.*[Cc][Nn]=([a-zA-Z0-9.]*).*$/$1/U', subject, 'KAFKA1.EXAMPLE.COM'],
-    // The first rule that fits counts, and a pattern must match the whole name.
+    // The first matching rule applies, and a pattern must match the whole name.
     ['RULE:^CN=(.*?),O=Nobody$/$1/, RULE:^CN=(.*?)$/whole/ , DEFAULT', subject, 'whole'],
     ['RULE:CN=kafka1/short/,DEFAULT', subject, subject],
     ['RULE:^CN=(.*?),.*$/$1/', 'CN=alice', undefined],
     ['RULE:(?i)^cn=(.*)$/$1/', 'CN=alice', 'alice'],
     ['RULE:^CN=(.*)$/$1\\/home/', 'CN=alice', 'alice/home']
-  ])('%s', (rules, name, user) => {
+  ])('%s maps the subject to the expected principal', (rules, name, user) => {
     expect(compileMappingRules(rules)(name)).toBe(user)
   })
 
-  // The expected names are those of SslPrincipalMapper in Kafka 4.4.0.
+  // The expected names come from SslPrincipalMapper in Kafka 4.4.0.
   test.each([
     ['RULE:^CN=(?<user>[^,]*).*$/${user}/', 'CN=alice,OU=shop', 'alice'],
     ['RULE:^CN=.*$/$0/', 'CN=alice,OU=shop', 'CN=alice,OU=shop'],
@@ -55,7 +55,7 @@ describe('rules that map a certificate to a user', () => {
     ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) cannot be used'],
     ['RULE:(a++)/a/', 'the pattern (a++) cannot be used'],
     ['RULE:^CN=(.*)$/$2/', 'the pattern ^CN=(.*)$ has no group 2']
-  ])('%s is refused', (rules, message) => {
+  ])('%s is rejected', (rules, message) => {
     expect(() => compileMappingRules(rules)).toThrow(message)
   })
 })

@@ -6,12 +6,13 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { CertificateAuthority } from '../../../../test/support/certificates.ts'
 import { loadCertificates, subjectName } from '../src/index.ts'
 
-// Made by keytool of JDK 17 and 25, and by openssl: see each name. They are valid for 100 years, with the password "changeit".
+// Created with keytool from JDK 17 and 25, or with openssl. The stores are valid for 100 years and use the password
+// "changeit".
 const store = (name: string): string => fileURLToPath(new URL(`stores/${name}`, import.meta.url))
 const load = (values: Readonly<Record<string, string>>): ReturnType<typeof loadCertificates> =>
   loadCertificates({ ...defaultBrokerConfig, ...values }, (path) => readFile(path))
 
-describe('key stores as people have them', () => {
+describe('real-world key stores', () => {
   test.each([
     ['rsa.jks', 'rsa'],
     ['ec.jks', 'ec'],
@@ -22,7 +23,7 @@ describe('key stores as people have them', () => {
     ['pss.p12', 'rsa-pss'],
     ['with-secret.p12', 'ec'],
     ['key-password.p12', 'ec'],
-    // In the encryption of old JDKs, which OpenSSL 3 refuses.
+    // Encrypted with the algorithms of old JDKs, which OpenSSL 3 rejects.
     ['old.p12', 'rsa']
   ])('ssl.keystore.password, ssl.key.password: open %s', async (name, kind) => {
     const { own } = await load({
@@ -40,11 +41,11 @@ describe('key stores as people have them', () => {
     expect(trusted!.map(subjectName)).toEqual(['CN=broker,O=Example'])
   })
 
-  test('a trust store in JKS needs no password, as in Java', async () => {
+  test('a JKS trust store needs no password, as in Java', async () => {
     expect((await load({ 'ssl.truststore.location': store('trust.jks') })).trusted).toHaveLength(1)
   })
 
-  test('who signed the key in a store is not trusted for that', async () => {
+  test('the issuer of a key entry is not automatically trusted', async () => {
     const [location, password] = [store('chain.p12'), 'changeit']
     const { own, trusted } = await load({
       'ssl.keystore.location': location,
@@ -64,12 +65,12 @@ describe('key stores as people have them', () => {
     ['key-password.p12', {}, 'cannot be decrypted with ssl.keystore.password or ssl.key.password'],
     ['md5-des.p12', {}, 'an unsupported algorithm (1.2.840.113549.1.5.3)'],
     ['trust.p12', {}, 'has no private key']
-  ])('%s with %j: what is wrong', async (name, more, message) => {
+  ])('explains why %s cannot be opened with %j', async (name, more, message) => {
     const values = { 'ssl.keystore.location': store(name), 'ssl.keystore.password': 'changeit', ...more }
     await expect(load(values)).rejects.toThrow(message)
   })
 
-  test('ssl.keystore.key, ssl.keystore.certificate.chain, ssl.truststore.certificates: PEM on one line', async () => {
+  test('ssl.keystore.key, ssl.keystore.certificate.chain, ssl.truststore.certificates: accept PEM on a single line', async () => {
     const { own } = await load({ 'ssl.keystore.location': store('ec.p12'), 'ssl.keystore.password': 'changeit' })
     const key = own!.key.export({ type: 'pkcs8', format: 'pem' }).toString()
     const certificate = own!.chain[0]!.toString()
@@ -84,7 +85,7 @@ describe('key stores as people have them', () => {
   })
 })
 
-describe('a PKCS12 store that OpenSSL writes', () => {
+describe('a PKCS12 store written by OpenSSL', () => {
   const authority = new CertificateAuthority()
   const { file } = authority.issue('/CN=broker')
   afterAll(() => authority.remove())
@@ -118,7 +119,7 @@ describe('a PKCS12 store that OpenSSL writes', () => {
     expect(own!.chain.map(subjectName)).toEqual(['CN=broker'])
   })
 
-  test('opens in BER, with an indefinite length', async () => {
+  test('opens when it is BER-encoded with an indefinite length', async () => {
     const content = exported('secret', '-nomac').subarray(4)
     const { own } = await open(Buffer.concat([Buffer.of(0x30, 0x80), content, Buffer.of(0, 0)]), 'secret')
     expect(own!.chain.map(subjectName)).toEqual(['CN=broker'])

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { expect, test } from '@jest/globals'
 import { subjectName } from '../src/subject-name.ts'
 
-/** What Java's X500Principal.getName() says of the same certificates. */
+/** The expected names are the output of Java's X500Principal.getName() for the same certificates. */
 test.each([
   [
     '/C=DE/ST=Berlin/L=Berlin/O=Example, Inc./OU=shop/CN=alice',
@@ -16,7 +16,7 @@ test.each([
   ['/DC=com/DC=example/UID=u1/CN=x+OU=y', 'CN=x+OU=y,UID=u1,DC=example,DC=com'],
   [String.raw`/CN= a=b<c>#;"\\d `, String.raw`CN=\ a\=b\<c\>\#\;\"\\d\ `],
   ['/CN=#hash/street=Main St/title=Dr/O=Müller', String.raw`O=Müller,2.5.4.12=#0c024472,STREET=Main St,CN=\#hash`]
-])('the name %s is spelled as in Java', (subject, expected) => {
+])('formats the name %s as Java does', (subject, expected) => {
   const options = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-utf8', '-multivalue-rdn']
   const pem = execFileSync('openssl', ['req', '-x509', ...options, '-keyout', '/dev/null', '-subj', subject], {
     stdio: ['ignore', 'pipe', 'ignore']

@@ -38,7 +38,10 @@ const stores = (own: string, trusted: string) => ({
   'ssl.client.auth': 'required'
 })
 
-/** The user that the listener sees, or why it refuses the client. The client trusts only the issuing authority. */
+/**
+ * Returns the principal that the listener sees, or the reason for rejecting the client. The client trusts only the
+ * issuing CA.
+ */
 async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | undefined> {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
   const outcome = new Promise<string | undefined>((resolve) =>
@@ -60,7 +63,7 @@ async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | 
   })
 }
 
-test('every certificate in a trust store is an anchor, also after a reload, and its issuer is not', async () => {
+test('trusts every certificate in a trust store but not its issuer, including after a reload', async () => {
   const tls = await ListenerTls.open({
     listener: 'SSL',
     values: stores('broker', 'issuing'),

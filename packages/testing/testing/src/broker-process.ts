@@ -7,32 +7,32 @@ import { nodeRandom, type NodeConfig, type Platform, type RunningNode, runNode }
 import { type PeerWorld, type SimDisk, SimProcess, worldPlatform } from '@gregor/simulator/world'
 import type { PlannedFault } from './faults/fault.ts'
 import { interceptWith } from './faults/intercept.ts'
-import { FolderFiles } from './io/folder-files.ts'
+import { DirectoryFiles } from './io/directory-files.ts'
 import type { HostTime } from './io/host-time.ts'
 import type { ReservedPort } from './io/reserved-port.ts'
 import type { KeptLog } from './kept-log.ts'
 
-/** What the brokers of a cluster share. */
-export interface Surroundings {
+/** State shared by all brokers of a cluster. */
+export interface BrokerEnvironment {
   readonly time: HostTime
   readonly peers: PeerWorld
   readonly log: KeptLog
   readonly faults: readonly PlannedFault[]
-  /** What waits outside of all brokers. */
+  /** Owns the timers that do not belong to any broker. */
   readonly host: SimProcess
 }
 
 export interface BrokerProcessOptions {
   readonly config: NodeConfig
   readonly disk: SimDisk
-  /** Whether the log dirs are folders of this host, and not in memory. */
+  /** Whether the log directories are on the host's disk instead of in memory. */
   readonly onHostDisk: boolean
-  /** Keeps the port for the first process. */
+  /** Reserves the port for the broker's first process. */
   readonly port: ReservedPort | undefined
-  readonly surroundings: Surroundings
+  readonly environment: BrokerEnvironment
 }
 
-/** The name and address that the cluster itself has as a client of its brokers. */
+/** The identity that the test cluster uses when it sends requests to its own brokers. */
 const ownConnection = {
   id: 0,
   listener: 'PLAINTEXT',
@@ -41,24 +41,24 @@ const ownConnection = {
   principal: anonymousPrincipal
 }
 
-/** One process of a broker, from its start to its end. */
+/** One run of a broker, from startup to exit. */
 export class BrokerProcess {
-  /** Resolves with the reason when it has ended. */
+  /** Resolves with the reason when the process has exited. */
   readonly ended: Promise<Error>
-  /** It is ready for clients. */
+  /** Whether the broker is ready for clients. */
   serving = false
   readonly #options: BrokerProcessOptions
   readonly #process: SimProcess
   readonly #listeners: ClientListener[] = []
   #onEnd!: (reason: Error) => void
-  #files: FolderFiles | undefined
+  #files: DirectoryFiles | undefined
   #apis: ApiRegistry | undefined
   #node: RunningNode | undefined
 
   constructor(options: BrokerProcessOptions) {
-    const { config, surroundings } = options
+    const { config, environment } = options
     this.#options = options
-    this.#process = new SimProcess({ name: `broker ${config.nodeId}`, host: config.nodeId, time: surroundings.time })
+    this.#process = new SimProcess({ name: `broker ${config.nodeId}`, host: config.nodeId, time: environment.time })
     this.ended = new Promise((resolve) => {
       this.#onEnd = resolve
     })
@@ -68,17 +68,17 @@ export class BrokerProcess {
     return this.#process.frozen
   }
 
-  /** Its metadata, once it serves clients. */
+  /** The broker's metadata image, available once it is serving clients. */
   get image(): MetadataImage {
     return this.#node!.controller.image
   }
 
-  /** Why it does not serve clients yet. */
+  /** Why the broker is not serving clients yet. */
   get detail(): string {
     return this.#node?.readiness.detail ?? 'it is opening its logs'
   }
 
-  /** Resolves when it serves clients; rejects when it cannot start. */
+  /** Resolves when the broker is serving clients, and rejects if it cannot start. */
   async start(): Promise<void> {
     const { config } = this.#options
     const onFailure = (error: Error): void => void this.end(error)
@@ -95,28 +95,28 @@ export class BrokerProcess {
     this.#process.thaw()
   }
 
-  /** Hands over leaderships, and closes everything. */
+  /** Transfers partition leadership and shuts down cleanly. */
   async stop(): Promise<void> {
     await this.#node?.stop()
     await this.end(new Error(`broker ${this.#options.config.nodeId} was stopped`))
   }
 
-  /** As kill -9. Resolves when its port is free and its files are closed. */
+  /** Simulates kill -9. Resolves when the port is free and all files are closed. */
   async end(reason: Error): Promise<void> {
     if (this.#process.dead) return
-    const { surroundings, disk, config, port } = this.#options
+    const { environment, disk, config, port } = this.#options
     this.#process.dead = true
-    surroundings.log.logger(config.nodeId).info({}, `the process exited: ${reason.message}`)
+    environment.log.logger(config.nodeId).info({}, `the process exited: ${reason.message}`)
     disk.kill()
-    surroundings.time.clear(this.#process)
-    surroundings.peers.gone(this.#process, true)
+    environment.time.clear(this.#process)
+    environment.peers.gone(this.#process, true)
     port?.release()
     await Promise.all(this.#listeners.map((listener) => listener.stop({ graceMs: 0 })))
     await this.#files?.close()
     this.#onEnd(reason)
   }
 
-  /** Resolves when its metadata meet a condition. */
+  /** Resolves when the broker's metadata satisfies `condition`. */
   knows(condition: (image: MetadataImage) => boolean): Promise<void> {
     const { controller } = this.#node!
     if (condition(controller.image)) return Promise.resolve()
@@ -129,7 +129,7 @@ export class BrokerProcess {
     })
   }
 
-  /** Whether all partitions that have a leader count this broker's replicas as in sync. */
+  /** Whether this broker is in the ISR of each of its partitions that has a leader. */
   readonly isInSync = (image: MetadataImage): boolean => {
     const id = BrokerId(this.#options.config.nodeId)
     for (const { leader, isr } of image.partitionsOf(id)) {
@@ -138,7 +138,7 @@ export class BrokerProcess {
     return true
   }
 
-  /** Has a request served as if a client had sent it, untouched by faults. */
+  /** Handles a request as if a client had sent it, bypassing injected faults. */
   async ask<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     request: RequestInput
@@ -146,7 +146,7 @@ export class BrokerProcess {
     const { handler } = this.#apis!.get(api.key)!
     const version = api.versions.max
     const writer = new Writer()
-    // What a decoder adds to it are the defaults.
+    // Encoding and decoding the request fills in its default values.
     api.encodeRequest(writer, request, version)
     const decoded = api.decodeRequest(new Reader(writer.toBuffer()), version)
     const response = await handler.handle(decoded, {
@@ -161,9 +161,9 @@ export class BrokerProcess {
   }
 
   #platform(): Platform {
-    const { surroundings, disk, onHostDisk, config, port } = this.#options
-    const { peers, log, faults, host } = surroundings
-    this.#files = onHostDisk ? new FolderFiles(this.#process, disk) : undefined
+    const { environment, disk, onHostDisk, config, port } = this.#options
+    const { peers, log, faults, host } = environment
+    this.#files = onHostDisk ? new DirectoryFiles(this.#process, disk) : undefined
     const intercept = interceptWith(faults, this.#process)
     const loggers = new LoggerTree(log.logger(config.nodeId), 'INFO')
     return {
@@ -176,7 +176,7 @@ export class BrokerProcess {
         inThread: async (work) => work(),
         onRaftWritten: () => {},
         createClientListener: (options) => {
-          // It is closed after the end of the process too.
+          // The listener uses the host's scheduler, because it must also close after the process has been killed.
           const listener = createKafkaListener({ ...options, scheduler: host, background: true })
           this.#listeners.push(listener)
           return {

@@ -1,51 +1,54 @@
 import { addressText } from '@gregor/base'
 import { type NodeConfig, nodeRandom } from '@gregor/server/node'
 import { SeededRandom, SimDisk } from '@gregor/simulator/world'
-import { BrokerProcess, type Surroundings } from './broker-process.ts'
+import { BrokerProcess, type BrokerEnvironment } from './broker-process.ts'
 import { keepAlive } from './io/keep-alive.ts'
 import type { ReservedPort } from './io/reserved-port.ts'
 import { MisuseError } from './misuse.ts'
 
 /** One broker of a cluster. */
 export interface TestBroker {
-  /** From 1. */
+  /** The broker id, starting at 1. */
   readonly id: number
-  /** Where clients reach it: host:port. */
+  /** The client address, as host:port. */
   readonly address: string
   readonly port: number
-  /** 'paused': it exists, and does nothing. */
+  /** A 'paused' broker is still alive but does not respond. */
   readonly state: 'running' | 'paused' | 'down'
-  /** As kill -9: what it had not written to its disk is lost. */
+  /** Simulates kill -9. Data that has not been written to disk is lost. */
   kill(): Promise<void>
-  /** As a planned shutdown: it hands over its partitions first. */
+  /** Performs a controlled shutdown, which transfers partition leadership first. */
   stop(): Promise<void>
-  /** Starts it, after a stop if it runs. Resolves when it serves clients and its replicas are in sync. */
+  /**
+   * Starts the broker, stopping it first if it is running. Resolves when it is serving clients and its replicas are in
+   * sync.
+   */
   restart(): Promise<void>
-  /** As kill -STOP: connections stay open, and nothing is answered. */
+  /** Simulates kill -STOP. Connections stay open, but requests get no response. */
   pause(): void
-  /** Ends a pause. */
+  /** Resumes a paused broker. */
   resume(): void
-  /** Its disk is full. Writes wait; without room for its metadata it ends after ten seconds. */
+  /** Simulates a full disk. Writes block, and the broker exits after ten seconds if it cannot write its metadata. */
   fillDisk(): void
-  /** Its disk has room again. */
+  /** Reverts `fillDisk()`. */
   freeDisk(): void
 }
 
 /** How long a broker may take to start. */
 const START_MS_MAX = 30_000
 
-const atOnce = { least: 0, most: 0 }
+const runImmediately = { least: 0, most: 0 }
 
-/** A machine with a disk, and the processes that run on it one after the other. */
+/** A machine with a disk, on which successive broker processes run. */
 export class BrokerMachine implements TestBroker {
   readonly id: number
   readonly address: string
   readonly port: number
   readonly #config: NodeConfig
-  readonly #surroundings: Surroundings
+  readonly #environment: BrokerEnvironment
   readonly #disk: SimDisk
   readonly #onHostDisk: boolean
-  /** Until the first process listens. */
+  /** Holds the port until the first process listens on it. */
   #reserved: ReservedPort | undefined
   #process: BrokerProcess | undefined
 
@@ -53,18 +56,22 @@ export class BrokerMachine implements TestBroker {
     readonly config: NodeConfig
     readonly port: ReservedPort
     readonly onHostDisk: boolean
-    readonly surroundings: Surroundings
+    readonly environment: BrokerEnvironment
   }) {
-    const { config, surroundings } = options
+    const { config, environment } = options
     this.id = config.nodeId
     this.address = addressText(config.clientListeners[0]!)
     this.port = options.port.port
     this.#config = config
-    this.#surroundings = surroundings
+    this.#environment = environment
     this.#onHostDisk = options.onHostDisk
     this.#reserved = options.port
     const random = new SeededRandom(nodeRandom.int(2 ** 32))
-    this.#disk = new SimDisk({ time: surroundings.time, random, temper: { syncMs: atOnce, writeMs: atOnce } })
+    this.#disk = new SimDisk({
+      time: environment.time,
+      random,
+      profile: { syncMs: runImmediately, writeMs: runImmediately }
+    })
   }
 
   get state(): TestBroker['state'] {
@@ -72,21 +79,21 @@ export class BrokerMachine implements TestBroker {
     return this.#process.paused ? 'paused' : 'running'
   }
 
-  /** Its process, if that serves clients at the moment. */
+  /** The current process, if it is serving clients. */
   get serving(): BrokerProcess | undefined {
     return this.#process?.serving === true && !this.#process.paused ? this.#process : undefined
   }
 
-  /** Starts a process; resolves when it serves clients and its replicas are in sync. */
+  /** Starts a process. Resolves when it is serving clients and its replicas are in sync. */
   async start(): Promise<void> {
-    const { host, log } = this.#surroundings
+    const { host, log } = this.#environment
     this.#disk.forgetTrouble()
     const process = new BrokerProcess({
       config: this.#config,
       disk: this.#disk,
       onHostDisk: this.#onHostDisk,
       port: this.#reserved,
-      surroundings: this.#surroundings
+      environment: this.#environment
     })
     this.#reserved = undefined
     this.#process = process
@@ -113,7 +120,7 @@ export class BrokerMachine implements TestBroker {
     await keepAlive(this.end())
   }
 
-  /** Ends its process at once, if it has one. */
+  /** Kills the current process, if there is one. */
   async end(): Promise<void> {
     const process = this.#process
     this.#process = undefined

@@ -14,18 +14,18 @@ import type { KeptLog } from './kept-log.ts'
 import { checkCount, MisuseError } from './misuse.ts'
 import { textsOf, type TopicSettings } from './settings.ts'
 
-/** How a topic is created. */
+/** Options for creating a topic. */
 export interface TopicOptions {
-  /** Default 1. */
+  /** Defaults to 1. */
   readonly partitions?: number
-  /** Default 3, or the number of brokers if that is smaller. */
+  /** Defaults to 3, or to the number of brokers if that is smaller. */
   readonly replicas?: number
   readonly config?: TopicSettings
 }
 
-/** How long a change of topics or groups may take. */
+/** Timeout for changes to topics or groups. */
 const ADMIN_MS_MAX = 10_000
-const AGAIN_MS = 20
+const RETRY_BACKOFF_MS = 20
 
 /** Real brokers that run in this process. */
 export class TestCluster implements AsyncDisposable {
@@ -36,11 +36,11 @@ export class TestCluster implements AsyncDisposable {
   readonly #time: WorldTime
   readonly #close: () => Promise<void>
   readonly #declared: ReadonlyMap<string, TopicOptions>
-  /** The declared topics that `clear()` has created again. */
+  /** The declared topics that `clear()` has recreated. */
   readonly #recreated = new Set<string>()
   #stopped: Promise<void> | undefined
 
-  /** Use `createCluster`. */
+  /** Use `createCluster` instead of calling this directly. */
   constructor(options: {
     readonly machines: readonly BrokerMachine[]
     readonly network: SimNetwork
@@ -59,27 +59,27 @@ export class TestCluster implements AsyncDisposable {
     this.#declared = new Map(Object.entries(structuredClone(options.topics)))
   }
 
-  /** The addresses of all brokers as a list, as kafkajs wants them. */
+  /** The addresses of all brokers as an array, as kafkajs expects. */
   get brokers(): string[] {
     return this.#machines.map(({ address }) => address)
   }
 
-  /** The addresses of all brokers as one text, for `bootstrap.servers`. */
+  /** The addresses of all brokers as a comma-separated string, for `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.brokers.join(',')
   }
 
-  /** What the brokers have logged lately: print it when a test fails. */
+  /** The brokers' recent log lines. Print them when a test fails. */
   get logs(): string {
     return this.#log.text
   }
 
-  /** A broker by its id, from 1. */
+  /** Returns the broker with this id. Ids start at 1. */
   broker(id: number): TestBroker {
     return this.#machine(`broker(${id})`, id)
   }
 
-  /** The broker that leads a partition. */
+  /** Returns the leader of a partition. */
   leaderOf(topic: string, partition = 0): TestBroker {
     const call = `leaderOf('${topic}', ${partition})`
     const found = this.#serving(call).image.topicByName(topic)?.partitions[partition]
@@ -88,7 +88,10 @@ export class TestCluster implements AsyncDisposable {
     return this.#machine(call, found.leader)
   }
 
-  /** Creates a topic; resolves when every running broker knows it. It replaces a declared topic that `clear()` has restored. */
+  /**
+   * Creates a topic, and resolves when every running broker knows about it. Replaces a declared topic that `clear()`
+   * has restored.
+   */
   async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
     const call = `createTopic('${name}')`
     checkCount(call, 'partitions', options.partitions ?? 1, 1)
@@ -107,15 +110,15 @@ export class TestCluster implements AsyncDisposable {
     })
   }
 
-  /** Deletes a topic with its records; resolves when no running broker knows it any more. */
+  /** Deletes a topic and its records, and resolves when every running broker has applied the deletion. */
   async deleteTopic(name: string): Promise<void> {
     this.#recreated.delete(name)
     await this.#deleteTopics(`deleteTopic('${name}')`, [name])
   }
 
   /**
-   * Deletes all topics and groups, and creates the `topics` of `createCluster` again, empty and as they were declared. A
-   * consumer that still runs joins its group again.
+   * Deletes all topics and groups, and recreates the `topics` passed to `createCluster`, empty and with their declared
+   * settings. A consumer that is still running rejoins its group.
    */
   async clear(): Promise<void> {
     const call = 'clear()'
@@ -126,7 +129,7 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#deleteGroups(call))
   }
 
-  /** A client that still runs can auto-create the topic first, with the default settings. */
+  /** A client that is still running can auto-create the topic first, with the default settings. */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
@@ -142,47 +145,44 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /**
-   * Has brokers answer the next requests of an API with an error, as if they had found it themselves. What such a request asks
-   * for is not done.
-   */
+  /** Makes the brokers fail the next requests of an API with an error. The failed requests have no effect. */
   failNext(api: ApiName, fault: FaultScope & { readonly error: ErrorName }): Fault {
     return this.#faults.fail(api, fault)
   }
 
-  /** Has brokers answer the next requests of an API later. */
+  /** Makes the brokers delay their responses to the next requests of an API. */
   delayNext(api: ApiName, fault: FaultScope & { readonly delayMs: number }): Fault {
     return this.#faults.delay(api, fault)
   }
 
-  /** Has brokers close the connection instead of an answer; with `served` after the request has taken effect. */
+  /** Makes the brokers close the connection instead of responding. With `served`, the request takes effect first. */
   disconnectNext(api: ApiName, fault?: FaultScope & { readonly served?: boolean }): Fault {
     return this.#faults.disconnect(api, fault)
   }
 
-  /** Faults that have not struck as often as planned: at the end of a test there should be none. */
+  /** Faults that have not triggered as often as planned. This should be empty at the end of a test. */
   get pendingFaults(): readonly Fault[] {
     return this.#faults.pending
   }
 
-  /** Cuts the connections between two sets of brokers. Clients still reach all of them. */
+  /** Cuts the connections between two sets of brokers. Clients can still reach all brokers. */
   partition(some: readonly number[], others: readonly number[]): void {
     const call = `partition([${some.join()}], [${others.join()}])`
     this.#between(call, some, others, (from, to) => this.#network.cut(from, to))
   }
 
-  /** Lets everything between two sets of brokers take longer, in each direction. */
+  /** Adds latency in both directions between two sets of brokers. */
   delay(some: readonly number[], others: readonly number[], delayMs: number): void {
     const call = `delay([${some.join()}], [${others.join()}], ${delayMs})`
     this.#between(call, some, others, (from, to) => this.#network.clog(from, to, delayMs))
   }
 
-  /** Ends all partitions and delays between brokers. */
+  /** Removes all network partitions and delays between brokers. */
   heal(): void {
     this.#network.healAll()
   }
 
-  /** Ends all brokers at once, and removes everything that they had. */
+  /** Kills all brokers and removes their data. */
   stop(): Promise<void> {
     this.#stopped ??= keepAlive(this.#close())
     return this.#stopped
@@ -199,7 +199,7 @@ export class TestCluster implements AsyncDisposable {
     return machine
   }
 
-  /** The broker with the newest metadata. */
+  /** Returns the broker with the newest metadata. */
   #serving(call: string): BrokerProcess {
     this.#checkRunning(call)
     const [newest] = this.#machines
@@ -213,7 +213,7 @@ export class TestCluster implements AsyncDisposable {
     if (this.#stopped !== undefined) throw new MisuseError(call, 'the cluster is stopped')
   }
 
-  /** While coordinators move between brokers, some groups can be listed nowhere: then it is tried again. */
+  /** While coordinators are moving, some groups are not listed by any broker, so the deletion is retried. */
   async #deleteGroups(call: string): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
@@ -228,12 +228,12 @@ export class TestCluster implements AsyncDisposable {
         throw new Error(`${call}: groups cannot be deleted: ${names.join() || 'their coordinators are still moving'}`)
       }
       await new Promise<void>((resolve) =>
-        this.#time.plan({ delayMs: AGAIN_MS, process: undefined, label: call, run: resolve })
+        this.#time.plan({ delayMs: RETRY_BACKOFF_MS, process: undefined, label: call, run: resolve })
       )
     }
   }
 
-  /** Which brokers coordinate groups, as a text; undefined while one is named that does not serve. */
+  /** Returns the group coordinators as a string, or undefined if any of them is not serving. */
   #coordinators(call: string): string | undefined {
     const partitions = this.#serving(call).image.topicByName(internalTopics.consumerOffsets)?.partitions ?? []
     const isServed = partitions.every(({ leader }) => leader < 0 || this.#machines[leader - 1]?.serving !== undefined)
@@ -248,7 +248,7 @@ export class TestCluster implements AsyncDisposable {
     })
   }
 
-  /** Changes topics, and waits until all running brokers know. */
+  /** Changes topics and waits until all running brokers have applied the change. */
   async #change(
     call: string,
     change: (
@@ -265,7 +265,7 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#allKnow(asked.image))
   }
 
-  /** Resolves when every running broker knows these metadata, or later ones. */
+  /** Resolves when every running broker has caught up to this metadata image. */
   async #allKnow({ appliedIndex }: MetadataImage): Promise<void> {
     await Promise.all(
       this.#machines.flatMap(({ serving }) => serving?.knows((image) => image.appliedIndex >= appliedIndex) ?? [])

@@ -5,7 +5,7 @@ import { PeerWorld, SeededRandom, SimNetwork, SimProcess } from '@gregor/simulat
 import { BrokerMachine } from './broker.ts'
 import { TestCluster, type TopicOptions } from './cluster.ts'
 import { FaultPlan } from './faults/fault-plan.ts'
-import { makeTemporaryFolder } from './io/folder-files.ts'
+import { makeTemporaryDirectory } from './io/directory-files.ts'
 import { HostTime } from './io/host-time.ts'
 import { keepAlive } from './io/keep-alive.ts'
 import { reservePort } from './io/reserved-port.ts'
@@ -14,22 +14,22 @@ import { checkCount, checkName } from './misuse.ts'
 import { type BrokerSettings, nodeConfigOf } from './settings.ts'
 
 export interface ClusterOptions {
-  /** How many brokers; default 1. */
+  /** Number of brokers. Defaults to 1. */
   readonly brokers?: number
-  /** Configs of all brokers, or of each by its id. */
+  /** Configs for all brokers, or a function that returns the configs for a broker id. */
   readonly config?: BrokerSettings | ((broker: number) => BrokerSettings)
-  /** Topics that exist from the beginning, and again after each `clear()`. */
+  /** Topics to create at startup and after each `clear()`. */
   readonly topics?: Readonly<Record<string, TopicOptions>>
-  /** Where records are: in memory (default), or in a temporary folder, for more than fits there. */
+  /** Where records are stored: in memory (the default), or in a temporary directory for larger amounts of data. */
   readonly disk?: 'memory' | 'folder'
-  /** Gets each log line of the brokers. They print nothing; `cluster.logs` has the last lines. */
+  /** Receives every broker log line. Brokers print nothing, and `cluster.logs` holds the most recent lines. */
   readonly onLog?: (line: string) => void
 }
 
 const host = '127.0.0.1'
 
-/** A network without delays, in which nothing gets lost. */
-const temper = {
+/** A network without delays or packet loss. */
+const profile = {
   delayMs: { least: 0, most: 0 },
   raftLoss: 0,
   raftDuplication: 0,
@@ -37,7 +37,7 @@ const temper = {
   windowBytes: 8 * 1024 * 1024
 }
 
-/** Starts a cluster of real brokers in this process, on free ports. Resolves when it serves clients. */
+/** Starts a cluster of real brokers in this process, on free ports. Resolves when the cluster is ready for clients. */
 export function createCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   avoidNodeAbort()
   return keepAlive(startCluster(options))
@@ -49,16 +49,16 @@ async function startCluster(options: ClusterOptions): Promise<TestCluster> {
   checkName('createCluster', 'disk', disk, ['memory', 'folder'])
   const time = new HostTime()
   const log = new KeptLog(() => time.nowMs, onLog)
-  const network = new SimNetwork({ time, random: new SeededRandom(nodeRandom.int(2 ** 32)), temper })
+  const network = new SimNetwork({ time, random: new SeededRandom(nodeRandom.int(2 ** 32)), profile })
   const faults = new FaultPlan(brokers)
-  const surroundings = {
+  const environment = {
     time,
     log,
     peers: new PeerWorld({ network, onRaftSent: () => {} }),
     faults: faults.faults,
     host: new SimProcess({ name: 'host', host: 0, time })
   }
-  const folder = disk === 'folder' ? await makeTemporaryFolder() : undefined
+  const directory = disk === 'folder' ? await makeTemporaryDirectory() : undefined
   const reserved = await Promise.all(Array.from({ length: brokers }, () => reservePort(host)))
   const ports = reserved.map(({ port }) => port)
   const machines: BrokerMachine[] = []
@@ -66,19 +66,19 @@ async function startCluster(options: ClusterOptions): Promise<TestCluster> {
     for (const port of reserved) port.release()
     await Promise.all(machines.map((machine) => machine.end()))
     time.clear()
-    await folder?.remove()
+    await directory?.remove()
   }
   try {
     for (const [index, port] of reserved.entries()) {
       const id = index + 1
       const settings = typeof config === 'function' ? config(id) : config
-      const dataFolder = join(folder?.path ?? '/', `broker-${id}`)
+      const dataFolder = join(directory?.path ?? '/', `broker-${id}`)
       machines.push(
         new BrokerMachine({
           config: nodeConfigOf({ id, host, ports, dataFolder, settings }),
           port,
-          onHostDisk: folder !== undefined,
-          surroundings
+          onHostDisk: directory !== undefined,
+          environment
         })
       )
     }

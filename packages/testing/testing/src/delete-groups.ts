@@ -9,10 +9,10 @@ import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-des
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { BrokerProcess } from './broker-process.ts'
 
-/** The epoch of a member that leaves for good (KIP-848). */
+/** The member epoch that signals leaving the group permanently (KIP-848). */
 const LEAVING = -1
 
-/** By the type of the group. Any other is a classic one. */
+/** Functions that remove members, by group type. Any other type is treated as a classic group. */
 const removers: Readonly<Record<string, typeof removeMembers>> = { consumer: removeConsumers, share: removeWorkers }
 
 /** Deletes the groups that a broker coordinates. Resolves with the errors. */
@@ -24,7 +24,10 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
 }
 
-/** A consumer that ended while the coordinator moved could not leave, and would hold up the next ones for its session. */
+/**
+ * A consumer that stopped while its coordinator was moving could not leave, and would block new members until its
+ * session expires.
+ */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })
   const members = described.groups.flatMap((group) => group.members)

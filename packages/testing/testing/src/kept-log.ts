@@ -1,11 +1,11 @@
 import type { Logger } from '@gregor/base'
 
-/** Enough to see what led to a failure. */
+/** Enough lines to show what led to a failure. */
 const LINES_MAX = 2_000
 
 type Level = 'debug' | 'info' | 'warn' | 'error'
 
-/** The last log lines of all brokers. Nothing is printed, unless somebody asks for it. */
+/** Keeps the most recent log lines of all brokers, without printing them. */
 export class KeptLog {
   readonly #onLine: ((line: string) => void) | undefined
   readonly #nowMs: () => number
@@ -16,7 +16,7 @@ export class KeptLog {
     this.#onLine = onLine
   }
 
-  /** One line for each message. */
+  /** The log as text, with one line per message. */
   get text(): string {
     return this.#lines.slice(-LINES_MAX).join('\n')
   }
@@ -29,7 +29,7 @@ export class KeptLog {
     this.#onLine?.(line)
   }
 
-  /** The logger of a broker. */
+  /** Returns the logger for a broker. */
   logger(broker: number, always: object = {}): Logger {
     const at =
       (level: Level) =>

@@ -8,7 +8,7 @@ import {
 } from '@gregor/server/node'
 import { MisuseError } from './misuse.ts'
 
-/** What the cluster sets itself. */
+/** Config keys that the test cluster sets itself. */
 const ownKeys = [
   'admin.listener',
   'admin.port',
@@ -25,29 +25,29 @@ const ownKeys = [
   'process.roles'
 ] as const
 
-/** Configs of brokers, as in `server.properties`, except for those that the cluster sets itself. */
+/** Broker configs as in `server.properties`, except for the keys that the test cluster sets itself. */
 export type BrokerSettings = Omit<AllSettings, (typeof ownKeys)[number]>
 
-/** Configs of a topic. */
+/** Topic configs. */
 export type TopicSettings = Partial<ConfigValues<typeof topicKeys>>
 
-/** The configs that are set, as texts. */
+/** Converts the configs that are set to strings. */
 export function textsOf(settings: BrokerSettings | TopicSettings): Map<string, string> {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined)
   return new Map(given.map(([key, value]) => [key, formatConfigValue(value)]))
 }
 
-/** The settings of one broker. Throws a MisuseError when a config is unknown or cannot have its value. */
+/** Builds the config of one broker. Throws a MisuseError for an unknown key or an invalid value. */
 export function nodeConfigOf(options: {
   readonly id: number
   readonly host: string
-  /** Of all brokers, in the order of their ids. */
+  /** The client ports of all brokers, ordered by broker id. */
   readonly ports: readonly number[]
   readonly dataFolder: string
   readonly settings: BrokerSettings
 }): NodeConfig {
   const { id, host, ports, dataFolder } = options
-  // Brokers know each other by their ids: only the form of these ports matters.
+  // In-process brokers reach each other by id, so these ports only need to be valid numbers.
   const brokers = ports.map((kafkaPort, index) => {
     return { id: index + 1, kafkaPort, rpcPort: index + 1, adminPort: -1, propertiesFile: '', dataFolder }
   })

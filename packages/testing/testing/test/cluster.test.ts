@@ -54,14 +54,14 @@ async function consume(topic: string, count: number): Promise<string[]> {
   }
 }
 
-describe('a cluster in this process', () => {
-  test('replicates records, and a group reads them at once', async () => {
+describe('an in-process cluster', () => {
+  test('replicates records, and a group can consume them immediately', async () => {
     await cluster.createTopic('orders', { config: { 'min.insync.replicas': 3 } })
     await produce('orders', ['one', 'two'])
     expect(await consume('orders', 2)).toEqual(['one', 'two'])
   })
 
-  test('keeps what was acknowledged when the leader is killed', async () => {
+  test('keeps acknowledged records when the leader is killed', async () => {
     await cluster.createTopic('orders')
     await produce('orders', ['before'])
     const leader = cluster.leaderOf('orders')
@@ -73,13 +73,13 @@ describe('a cluster in this process', () => {
     expect(await consume('orders', 2)).toEqual(['before', 'after'])
   })
 
-  test('goes on without a broker that is paused, and with it when it resumes', async () => {
+  test('continues without a paused broker, which rejoins after it resumes', async () => {
     await cluster.createTopic('orders')
     const leader = cluster.leaderOf('orders')
     leader.pause()
     expect(leader.state).toBe('paused')
     await until('another one leads', () => cluster.leaderOf('orders') !== leader)
-    // This client would wait half a minute for the one that hangs.
+    // The existing client would wait 30 seconds for the paused broker.
     const others = kafkaClient(cluster.brokers.filter((address) => address !== leader.address).join())
     await produce('orders', ['meanwhile'], others)
     leader.resume()
@@ -87,7 +87,7 @@ describe('a cluster in this process', () => {
     expect(await consume('orders', 2)).toEqual(['meanwhile', 'together'])
   })
 
-  test('a broker that is cut off leaves the in-sync replicas, and comes back', async () => {
+  test('removes a partitioned broker from the ISR, and adds it back after healing', async () => {
     await cluster.createTopic('orders')
     const { id } = cluster.leaderOf('orders')
     const others = [1, 2, 3].filter((other) => other !== id)
@@ -98,7 +98,7 @@ describe('a cluster in this process', () => {
     expect(await consume('orders', 1)).toEqual(['again'])
   })
 
-  test('writes wait while a disk is full', async () => {
+  test('blocks writes while a disk is full', async () => {
     await cluster.createTopic('orders', { replicas: 1 })
     const leader = cluster.leaderOf('orders')
     leader.fillDisk()
@@ -114,14 +114,14 @@ describe('a cluster in this process', () => {
     await producing
   })
 
-  test('a planned stop and start lose nothing', async () => {
+  test('loses no records in a controlled restart', async () => {
     await cluster.createTopic('orders')
     await produce('orders', ['kept'])
     for (const id of [1, 2, 3]) await cluster.broker(id).restart()
     expect(await consume('orders', 1)).toEqual(['kept'])
   })
 
-  test('clear removes groups right after a restart, when coordinators move', async () => {
+  test('clear removes groups right after a restart, while coordinators are moving', async () => {
     for (const id of [1, 2, 3]) {
       await cluster.createTopic('orders')
       await produce('orders', ['old'])
@@ -144,7 +144,7 @@ describe('a cluster in this process', () => {
     })
   })
 
-  test('clear removes groups of the consumer protocol whose members went away without a word', async () => {
+  test('clear removes consumer-protocol groups whose members disappeared without leaving', async () => {
     await cluster.createTopic('orders')
     const join = {
       groupId: 'silent',
@@ -207,7 +207,7 @@ describe('a cluster in this process', () => {
 })
 
 describe('createCluster', () => {
-  test('one broker is enough for a share group, which clear removes with its silent members', async () => {
+  test('supports a share group on a single broker, and clear removes it despite unresponsive members', async () => {
     const single = await createCluster({ topics: { jobs: { partitions: 2 } } })
     const client = await rawClient(Number(single.bootstrapServers.split(':')[1]))
     try {
@@ -225,7 +225,7 @@ describe('createCluster', () => {
     }
   })
 
-  test('takes configs with their types, for all brokers or for each', async () => {
+  test('accepts typed configs, for all brokers or per broker', async () => {
     const racks = await createCluster({ brokers: 2, config: (id) => ({ 'broker.rack': `rack-${id}` }) })
     try {
       const { brokers } = await withAdmin(kafkaClient(racks.bootstrapServers), (admin) => admin.describeCluster())
@@ -235,7 +235,7 @@ describe('createCluster', () => {
     }
   })
 
-  test('clusters do not know each other', async () => {
+  test('creates clusters that are isolated from each other', async () => {
     const [one, other] = await Promise.all([createCluster(), createCluster()])
     await Promise.all([one.createTopic('same'), other.createTopic('same')])
     expect(one.brokers).not.toEqual(other.brokers)
@@ -247,12 +247,12 @@ describe('createCluster', () => {
     [{ config: { 'num.partition': 3 } }, 'there is no config num.partition; did you mean num.partitions?'],
     [{ config: { 'num.partitions': 0 } }, 'num.partitions is 0; expected a whole number from 1'],
     [{ config: { listeners: 'PLAINTEXT://:9092' } }, 'the cluster itself sets listeners']
-  ])('refuses %j', async (options, problem) => {
+  ])('rejects %j', async (options, problem) => {
     await expect(createCluster(options as object)).rejects.toThrow(problem)
   })
 })
 
-describe('a misused call says what is wrong', () => {
+describe('an invalid call throws an explanatory error', () => {
   test.each<[string, (cluster: TestCluster) => unknown]>([
     ['broker(4): valid broker ids are 1 to 3', (used) => used.broker(4)],
     ["leaderOf('nothing', 0): there is no such partition", (used) => used.leaderOf('nothing')],
@@ -273,7 +273,7 @@ describe('a misused call says what is wrong', () => {
     expect(() => call(cluster)).toThrow(problem)
   })
 
-  test('a topic that exists is not created again', async () => {
+  test('creating a topic that already exists fails', async () => {
     await cluster.createTopic('orders')
     await expect(cluster.createTopic('orders')).rejects.toThrow("createTopic('orders'): TOPIC_ALREADY_EXISTS")
   })

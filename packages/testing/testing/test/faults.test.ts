@@ -28,7 +28,7 @@ afterEach(() => {
 })
 afterAll(() => cluster.stop())
 
-/** Writes a record to each partition; the error codes by partition. */
+/** Writes a record to each partition and returns the error codes by partition. */
 async function produce(): Promise<Record<string, number>> {
   const records = buildRecordBatch({ records: [{ key: null, value: Buffer.from('x'), headers: [], timestamp: 1 }] })
   const topicData = [
@@ -43,16 +43,21 @@ async function produce(): Promise<Record<string, number>> {
   )
 }
 
-/** How many records the partitions have. */
+/** Returns the number of records in each partition. */
 async function ends(): Promise<Record<string, number>> {
   const latest = { currentLeaderEpoch: -1, timestamp: -1 }
   const topics = [
     { name: 'orders', partitions: [0, 1].map((partitionIndex) => ({ partitionIndex, ...latest })) },
     { name: 'payments', partitions: [{ partitionIndex: 0, ...latest }] }
   ]
-  const answer = await client.request(ListOffsetsApi, 7, { replicaId: -1, isolationLevel: 0, timeoutMs: 1000, topics })
+  const response = await client.request(ListOffsetsApi, 7, {
+    replicaId: -1,
+    isolationLevel: 0,
+    timeoutMs: 1000,
+    topics
+  })
   return Object.fromEntries(
-    answer.topics.flatMap(({ name, partitions }) =>
+    response.topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, offset }) => [`${name}-${partitionIndex}`, offset])
     )
   )
@@ -70,7 +75,7 @@ const fetch = (waitMs = 0) =>
   })
 
 describe('failNext', () => {
-  test('refuses everything that a request asks for, once', async () => {
+  test('fails all partitions of one request', async () => {
     const fault = cluster.failNext('Produce', { error: 'NOT_ENOUGH_REPLICAS' })
     const code = ErrorCode.NOT_ENOUGH_REPLICAS
     expect(await produce()).toEqual({ 'orders-0': code, 'orders-1': code, 'payments-0': code })
@@ -79,14 +84,14 @@ describe('failNext', () => {
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': 0, 'payments-0': 0 })
   })
 
-  test('refuses one partition, and the rest is done', async () => {
+  test('fails one partition and handles the others normally', async () => {
     cluster.failNext('Produce', { topic: 'orders', partition: 1, error: 'NOT_LEADER_OR_FOLLOWER' })
     const code = ErrorCode.NOT_LEADER_OR_FOLLOWER
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': code, 'payments-0': 0 })
     expect(await ends()).toEqual({ 'orders-0': 1, 'orders-1': 0, 'payments-0': 1 })
   })
 
-  test('several faults strike one request, each its part', async () => {
+  test('applies several faults to different parts of one request', async () => {
     cluster.failNext('Produce', { topic: 'orders', partition: 0, error: 'KAFKA_STORAGE_ERROR' })
     cluster.failNext('Produce', { topic: 'payments', error: 'TOPIC_AUTHORIZATION_FAILED' })
     expect(await produce()).toEqual({
@@ -96,7 +101,7 @@ describe('failNext', () => {
     })
   })
 
-  test('strikes as often as told', async () => {
+  test('triggers the requested number of times', async () => {
     cluster.failNext('Heartbeat', { error: 'REBALANCE_IN_PROGRESS', times: 2 })
     const heartbeat = { groupId: 'nobody', generationId: 1, memberId: 'me' }
     const codes = []
@@ -108,7 +113,7 @@ describe('failNext', () => {
     ])
   })
 
-  test('strikes topics that a response names', async () => {
+  test('applies to topics that only the response lists', async () => {
     await produce()
     cluster.failNext('Fetch', { topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' })
     const { errorCode, responses } = await fetch()
@@ -127,14 +132,14 @@ describe('failNext', () => {
     })
   })
 
-  test('waits for a request that it concerns, and can be taken back', async () => {
+  test('waits for a matching request, and can be cancelled', async () => {
     const fault = cluster.failNext('Produce', { clientId: 'somebody else', error: 'NOT_CONTROLLER' })
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': 0, 'payments-0': 0 })
     expect(cluster.pendingFaults).toEqual([fault])
     fault.cancel()
   })
 
-  test('a client that retries does not lose or double records', async () => {
+  test('does not cause a retrying client to lose or duplicate records', async () => {
     const kafka = kafkaClient(cluster.bootstrapServers)
     const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
@@ -146,7 +151,7 @@ describe('failNext', () => {
   })
 })
 
-test('delayNext answers later', async () => {
+test('delayNext delays the response', async () => {
   cluster.delayNext('Metadata', { delayMs: 200 })
   const start = performance.now()
   await client.request(MetadataApi, 12, { topics: null })

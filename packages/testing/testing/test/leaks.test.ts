@@ -9,12 +9,12 @@ import { createCluster } from '../src/index.ts'
 
 const testing = new URL('../../../../dist/testing.cjs', import.meta.url).href
 
-/** Runs a program of its own that uses the published package; what it leaves behind shows there. */
+/** Runs a separate program that uses the published package, so that leaked resources can be detected. */
 async function program(
   text: string
 ): Promise<{ code: number | null; stdout: string; stderr: string; folders: string[] }> {
   const whole = `import { createCluster } from '${testing}'\n${text}`
-  // Other tests make such folders at the same time.
+  // Use a private directory, because other tests create temporary directories concurrently.
   const own = await mkdtemp(join(tmpdir(), 'gregor-leaks-'))
   const options = { timeoutMs: 15_000, environment: { TMPDIR: own } }
   const ended = await run(process.execPath, ['--input-type=module', '--eval', whole], options)
@@ -29,8 +29,8 @@ const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 await pause(10)
 `
 
-describe.each(['memory', 'folder'])('with its disk in a %s', (disk) => {
-  test('nothing is left after stop', async () => {
+describe.each(['memory', 'folder'])('a cluster with disk=%s', (disk) => {
+  test('leaks nothing after stop', async () => {
     const { stdout, stderr, folders } = await program(`${look}
       const before = left()
       const cluster = await createCluster({ brokers: 3, disk: '${disk}', topics: { orders: {} } })
@@ -48,7 +48,7 @@ describe.each(['memory', 'folder'])('with its disk in a %s', (disk) => {
     expect(folders).toEqual([])
   })
 
-  test('a process that forgets to stop its cluster ends all the same', async () => {
+  test('a process exits even if it does not stop its cluster', async () => {
     const ended = await program(
       `await createCluster({ brokers: 3, disk: '${disk}' }); throw new Error('the test failed')`
     )
@@ -57,7 +57,7 @@ describe.each(['memory', 'folder'])('with its disk in a %s', (disk) => {
   })
 })
 
-test('a start that fails leaves nothing', async () => {
+test('a failed start leaks nothing', async () => {
   const { stdout, folders } = await program(`${look}
     const before = left()
     const failure = await createCluster({ brokers: 3, disk: 'folder', topics: { 'no/name': {} } }).catch(String)
@@ -70,13 +70,13 @@ test('a start that fails leaves nothing', async () => {
   expect(folders).toEqual([])
 })
 
-test('await using stops it', async () => {
+test('`await using` stops the cluster', async () => {
   const cluster = await createCluster()
   await cluster[Symbol.asyncDispose]()
   expect(() => cluster.broker(1)).toThrow('broker(1): the cluster is stopped')
 })
 
-test('brokers go on under fake timers', async () => {
+test('brokers keep running under fake timers', async () => {
   const cluster = await createCluster({ brokers: 3 })
   jest.useFakeTimers()
   try {

@@ -1,13 +1,15 @@
 import { count } from '@gregor/base/format'
-import { someOf } from '../findings.ts'
+import { abbreviatedList } from '../findings.ts'
 import { type Counts, countsText } from './inventory.ts'
 
-/** The progress of the check that follows the first start of a node. It is saved, so a restart continues the check. */
+/**
+ * Progress of the check that runs after a node's first start. It is persisted, so the check resumes after a restart.
+ */
 export interface CheckResult {
-  /** The names of the logs that are not checked yet, and `metadata`. */
+  /** Names of the logs that have not been checked yet, plus `metadata` if the metadata has not. */
   readonly pending: readonly string[]
   readonly served: Counts
-  /** How many entries differ because clients or timeouts have changed them since Kafka wrote the files of this node. */
+  /** Number of entries that differ because clients or timeouts changed them after Kafka wrote this node's files. */
   readonly changed: number
   readonly mismatches: readonly string[]
 }
@@ -23,7 +25,7 @@ export function resultText(result: CheckResult): string {
   const counts = `The cluster serves ${countsText(served)} from Kafka's files on this node.${since}`
   const texts = {
     passed: `The migration check passed. ${counts}`,
-    pending: `The migration check is still waiting for ${someOf(pending)}. All nodes must be running.`,
+    pending: `The migration check is still waiting for ${abbreviatedList(pending)}. All nodes must be running.`,
     failed: `The migration check FAILED with ${count(mismatches.length, 'error')}. ${counts} Keep Kafka's files: you need them to roll back.`
   }
   return texts[verdictOf(result)]

@@ -20,19 +20,19 @@ import { entryKeyOf } from './kafka-keys.ts'
 export const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024
 const OFFSET_KEY_PREFIX = '\u0000\u0001'
 const SHARE_UPDATE_TYPE = 1
-/** By their numbers in the records. */
+/** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** The last record of a key, if the coordinator would skip it. */
+/** The latest record for a key, when the coordinator would skip that record. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
-  /** Undefined: the coordinator does not know the type of the record. */
+  /** Why the record cannot be decoded. Undefined if the record type is unknown to the coordinator. */
   readonly problem: string | undefined
 }
 
 interface StoredEntry extends Entry {
-  /** Of a classic group. */
+  /** Member ids. Set only for classic groups. */
   readonly members?: readonly string[]
   readonly shareState?: { readonly stateEpoch: number; readonly startOffset: number }
 }
@@ -43,21 +43,21 @@ interface KeyedRecord {
   readonly offset: number
 }
 
-/** Replays one partition of a coordinator's topic as Kafka does, and keeps what the check compares. */
+/** Replays one partition of a coordinator topic as Kafka does, and keeps the state that the check compares. */
 export class EntryReplay {
-  /** By key. */
+  /** Skipped records, by record key. */
   readonly #skipped = new Map<string, SkippedRecord>()
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The last record of each key whose earlier records do not matter. Most of a log is never decoded that way. */
+  /** The latest record for each key whose earlier records are irrelevant. Deferring avoids decoding most of the log. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
-  /** Keys that were written in a transaction. The order of their records and markers matters. */
+  /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()
 
-  /** `decode` is the coordinator's decoder. It only shows which records the coordinator cannot read. */
+  /** `decode` is the coordinator's decoder, used only to detect records that the coordinator cannot read. */
   constructor(topic: string, decode: (key: Buffer, value: Buffer | null) => unknown) {
     this.#topic = topic
     this.#decode = decode
@@ -73,7 +73,7 @@ export class EntryReplay {
     }
   }
 
-  /** Call it after the last batch. */
+  /** Returns the final state. Call this after the last batch. */
   finish(): { readonly entries: Entry[]; readonly skipped: SkippedRecord[] } {
     for (const key of this.#deferred.keys()) this.#applyDeferred(key)
     return { entries: this.#listEntries(), skipped: [...this.#skipped.values()] }
@@ -156,7 +156,7 @@ export class EntryReplay {
       byProducer.delete(producerId)
       if (commits) {
         this.#entries.set(id, { ...entry, recordOffset: offset })
-        // The record that was written last wins, whichever transaction ends last.
+        // The most recently written record wins, regardless of which transaction ends last.
         for (const [other, { recordOffset }] of byProducer)
           if (recordOffset < entry.recordOffset) byProducer.delete(other)
       }

@@ -9,15 +9,15 @@ export interface EntryKey {
   readonly owner: string
   /** A member id or `topic-partition`; empty for the other kinds. */
   readonly item: string
-  /** Of groups and members. */
+  /** Set only for groups and members. */
   readonly protocol?: GroupProtocol
 }
 
-/** A piece of a coordinator's state, as Kafka's files hold it. */
+/** A piece of coordinator state, as stored in Kafka's files. */
 export interface Entry extends EntryKey {
-  /** What the coordinator must report, in words. */
+  /** The value that the coordinator must report, as text. */
   readonly value: string
-  /** Offsets in open transactions, which replace the value when they are committed. */
+  /** Offsets in open transactions, which replace the value if the transaction commits. */
   readonly pending?: readonly string[]
   /** The offset of the record that set the value. */
   readonly recordOffset: number
@@ -34,22 +34,22 @@ export interface LogInventory {
   readonly committedOffset: number
   readonly endOffset: number
   readonly wasLeader: boolean
-  /** Empty, except in the topics of coordinators. */
+  /** Empty except for coordinator topics. */
   readonly entries: readonly Entry[]
 }
 
 export interface MetadataInventory {
-  /** `replicas` has null for a partition that is being reassigned. */
+  /** `replicas` contains null for a partition that is being reassigned. */
   readonly topics: readonly {
     readonly id: string
     readonly name: string
     readonly replicas: readonly (readonly number[] | null)[]
   }[]
-  /** As `aclText`. */
+  /** ACLs, formatted by `aclText`. */
   readonly acls: readonly string[]
 }
 
-/** What the files of a Kafka node hold, and what the Gregor cluster therefore has to serve. */
+/** The contents of a Kafka node's files, which the Gregor cluster must serve after the migration. */
 export interface Inventory extends MetadataInventory {
   readonly logs: readonly LogInventory[]
 }

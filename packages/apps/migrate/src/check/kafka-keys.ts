@@ -1,5 +1,5 @@
-// Kafka's rules for the keys of its internal topics. They repeat those of the coordinators on purpose: a check that used
-// the coordinators' code would share their bugs.
+// Kafka's rules for the keys of its internal topics. They deliberately duplicate the coordinators' logic, because a
+// check that used the coordinators' code would share their bugs.
 import { internalTopics } from '@gregor/metadata'
 import { Reader } from '@gregor/protocol'
 import type { EntryKey, GroupProtocol } from './inventory.ts'
@@ -13,7 +13,7 @@ export const coordinatorTopics: readonly string[] = [
 const groupTypes: Readonly<Record<number, GroupProtocol>> = { 2: 'classic', 3: 'consumer', 11: 'share' }
 const memberTypes: Readonly<Record<number, GroupProtocol>> = { 5: 'consumer', 10: 'share' }
 
-/** The piece of state that a record sets. Undefined for records that are not checked, such as target assignments. */
+/** Returns the piece of state that a record sets, or undefined for unchecked records such as target assignments. */
 export function entryKeyOf(topic: string, key: Buffer): EntryKey | undefined {
   const reader = new Reader(key)
   const type = reader.int16()

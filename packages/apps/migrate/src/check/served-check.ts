@@ -1,6 +1,6 @@
 import { asError, groupBy, NO_BROKER, TopicId } from '@gregor/base'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
-import { type Ask, askCoordinator, epochEnds, recordedSince, type Served } from './ask-cluster.ts'
+import { type SendRequest, queryCoordinator, epochEnds, recordedSince, type Served } from './query-cluster.ts'
 import { type CheckResult, PENDING_METADATA } from './check-result.ts'
 import { compareMetadata } from './compare-metadata.ts'
 import {
@@ -19,8 +19,8 @@ import {
 export interface CheckedCluster {
   readonly nodeId: number
   readonly image: MetadataImage
-  readonly broker: (id: number) => Ask
-  /** The broker that FindCoordinator names for a key. */
+  readonly broker: (id: number) => SendRequest
+  /** Returns the broker that FindCoordinator reports for a key. */
   readonly coordinatorOf: (topic: string, key: string) => number
 }
 
@@ -30,14 +30,18 @@ interface Finding {
   readonly mismatches: readonly string[]
 }
 
-/** A coordinator may show a change before its record is committed, so a difference must appear in this many rounds. */
+/**
+ * A coordinator may expose a change before its record is committed, so a difference must persist for this many rounds.
+ */
 const ROUNDS_FOR_MISMATCH = 5
 
-/** The members of a classic group are in the record of the group. */
+/** The members of a classic group are stored in the group's record. */
 const recordIdOf = (entry: Entry): string =>
   entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
 
-/** Checks that the cluster serves what Kafka's files on this node hold, while clients are already changing it. */
+/**
+ * Checks that the cluster serves the contents of this node's Kafka files, allowing for concurrent changes by clients.
+ */
 export class ServedCheck {
   /** Why the last request failed. */
   lastProblem: string | undefined
@@ -58,7 +62,10 @@ export class ServedCheck {
     return { ...this.#found, pending: [...this.#pending] }
   }
 
-  /** `isOwnCopy`: the cluster has just started from this node's copy of Kafka's metadata. Other copies may be older. */
+  /**
+   * `isOwnCopy` is true if the cluster has just started from this node's copy of Kafka's metadata. Other copies may be
+   * older.
+   */
   checkMetadata({ isOwnCopy }: { readonly isOwnCopy: boolean }): void {
     if (!this.#pending.has(PENDING_METADATA)) return
     const { served, mismatches } = compareMetadata(this.#inventory, this.#cluster.image)
@@ -66,12 +73,12 @@ export class ServedCheck {
     this.#finish(PENDING_METADATA, { served, ...finding })
   }
 
-  /** Checks the pending logs whose leaders respond. Call it again until none is pending. */
+  /** Checks the pending logs whose leaders respond. Call this repeatedly until no log is pending. */
   async checkLogs(): Promise<void> {
     const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
     for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {
       if (leader === NO_BROKER) continue
-      // `checkMetadata` has seen the topics, so these were deleted afterwards.
+      // `checkMetadata` found these topics, so they must have been deleted since.
       if (leader === undefined)
         for (const log of led) this.#finish(logName(log), { served: {}, changed: 1, mismatches: [] })
       else await this.#attempt(() => this.#checkAt(leader, led))
@@ -103,14 +110,14 @@ export class ServedCheck {
   }
 
   async #checkLog(log: LogInventory, { leader, end }: Record<'leader' | 'end', number>): Promise<Finding> {
-    // As in Kafka, a new leader may lack records that were not committed.
+    // As in Kafka, a new leader may be missing uncommitted records.
     const isOwnLog = log.wasLeader && leader === this.#cluster.nodeId
     const required = isOwnLog ? log.endOffset : log.committedOffset
     if (end < required) {
       const mismatch = `${logName(log)} ends at offset ${required} in Kafka's files, but at ${end} on broker ${leader}`
       return { served: {}, changed: 0, mismatches: [mismatch] }
     }
-    const served = await this.#askCoordinators(log)
+    const served = await this.#queryCoordinators(log)
     const valueOf = (entry: Entry): string | undefined =>
       served.values.get(entryId(entry)) ?? (entry.kind === 'offset' ? NO_OFFSET : undefined)
     const isServed = (entry: Entry): boolean => [entry.value, ...(entry.pending ?? [])].includes(valueOf(entry)!)
@@ -119,14 +126,14 @@ export class ServedCheck {
       ({ recordOffset, protocol, owner }) =>
         recordOffset < required && !(protocol === 'classic' && served.rebalancing.has(owner))
     )
-    const ask = this.#cluster.broker(leader)
+    const send = this.#cluster.broker(leader)
     if (lost.length > 0) {
-      const changed = await recordedSince(ask, log, required)
+      const changed = await recordedSince(send, log, required)
       lost = lost.filter((entry) => !changed.has(recordIdOf(entry)))
     }
-    // If this node was down for long, compaction has removed the records of deleted keys together with their tombstones.
+    // If this node was down for a long time, compaction may have removed deleted keys along with their tombstones.
     if (lost.length > 0 && !isOwnLog) {
-      const present = await recordedSince(ask, log, 0)
+      const present = await recordedSince(send, log, 0)
       lost = lost.filter((entry) => present.has(recordIdOf(entry)))
     }
     return {
@@ -139,10 +146,10 @@ export class ServedCheck {
     }
   }
 
-  async #askCoordinators({ topic, entries }: LogInventory): Promise<Served> {
+  async #queryCoordinators({ topic, entries }: LogInventory): Promise<Served> {
     const served: Served = { values: new Map(), rebalancing: new Set() }
     for (const [broker, some] of groupBy(entries, ({ owner }) => this.#cluster.coordinatorOf(topic, owner)))
-      await askCoordinator(this.#cluster.broker(broker), some, served)
+      await queryCoordinator(this.#cluster.broker(broker), some, served)
     return served
   }
 

@@ -19,45 +19,47 @@ import {
   syncPath
 } from '@gregor/log'
 import type { Inventory } from '../check/inventory.ts'
-import { someOf } from '../findings.ts'
+import { abbreviatedList } from '../findings.ts'
 import { type BorrowedSegment, type Marker, MARKER_FILE, type Origin, RECORDS_FILE } from '../marker.ts'
 import type { FoundLog } from '../plan/found.ts'
 import type { DirPlan, LogPlan } from '../plan/plan-files.ts'
 import { refuse } from '../refusal.ts'
 import { saveInventory } from './check-files.ts'
-import { gregorFolderOf } from './gregor-folder.ts'
-import { LOGS_AT_ONCE, readLogDir } from './read-log-dir.ts'
-import { isNoContent } from './targets.ts'
+import { gregorDirectoryOf } from './gregor-directory.ts'
+import { CONCURRENT_LOGS, readLogDir } from './read-log-dir.ts'
+import { isIgnorableEntry } from './targets.ts'
 
 export interface Build {
-  /** That of the metadata log first. */
+  /** The directories to build, starting with the metadata directory. */
   readonly dirs: readonly DirPlan[]
   readonly nodeId: number
   readonly clusterId: string
   readonly origin: Origin
-  /** Of a controller: the encoded metadata. */
+  /** The encoded metadata. Set only on controllers. */
   readonly records: Uint8Array | undefined
   readonly inventory: Inventory
   readonly random: Random
-  /** Called when the folders are locked, and again before they count. Throws if they must not be built. */
+  /** Called once the directories are locked, and again before they are marked complete. Throws to abort the build. */
   readonly check: () => Promise<void>
 }
 
-/** Builds Gregor's folders. They count only when the last marker is durable. After a failure nothing is left of them. */
-export async function buildFolders(build: Build): Promise<void> {
-  const targets = build.dirs.map(({ path }) => gregorFolderOf(path))
+/**
+ * Builds Gregor's directories. They become valid once the last marker is durable, and are removed if the build fails.
+ */
+export async function buildDirectories(build: Build): Promise<void> {
+  const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
   const locks: FolderLock[] = []
   try {
     for (const { path } of build.dirs) {
-      const target = gregorFolderOf(path)
+      const target = gregorDirectoryOf(path)
       await nodeFileSystem.makeDirectory(target)
       // Kafka's files are readable by all. Only the rights of their log dir keep other users from the records.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeFolderLocks.acquire(target))
     }
     await build.check()
-    await fillFolders(build).catch(async (error: unknown) => {
+    await fillDirectories(build).catch(async (error: unknown) => {
       for (const target of targets) await clear(target, { keepsMarker: false })
       throw error
     })
@@ -67,15 +69,15 @@ export async function buildFolders(build: Build): Promise<void> {
   }
 }
 
-async function fillFolders(build: Build): Promise<void> {
+async function fillDirectories(build: Build): Promise<void> {
   const { dirs, origin, records } = build
   for (const { path } of dirs) await writeMarker(path, {})
-  for (const { path } of dirs) await clear(gregorFolderOf(path), { keepsMarker: true })
+  for (const { path } of dirs) await clear(gregorDirectoryOf(path), { keepsMarker: true })
   const borrowed: BorrowedSegment[][] = []
-  for (const dir of dirs) borrowed.push(await fillFolder(dir, build))
+  for (const dir of dirs) borrowed.push(await fillDirectory(dir, build))
   if (records !== undefined) {
     // It has the keys of users.
-    const path = join(gregorFolderOf(dirs[0]!.path), RECORDS_FILE)
+    const path = join(gregorDirectoryOf(dirs[0]!.path), RECORDS_FILE)
     await writeFile(path, records, { mode: 0o600 })
     await syncPath(path)
   }
@@ -100,20 +102,20 @@ async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
   })
   if (different.length > 0)
     refuse(
-      `The log of ${someOf(different)} in ${target} differs from the original in ${path}. Check the disk and try again`
+      `The log of ${abbreviatedList(different)} in ${target} differs from the original in ${path}. Check the disk and try again`
     )
 }
 
-function writeMarker(kafkaFolder: string, marker: Marker): Promise<void> {
+function writeMarker(kafkaDirectory: string, marker: Marker): Promise<void> {
   return nodeFileSystem.replaceFile(
-    join(gregorFolderOf(kafkaFolder), MARKER_FILE),
+    join(gregorDirectoryOf(kafkaDirectory), MARKER_FILE),
     `${JSON.stringify(marker, undefined, 2)}\n`
   )
 }
 
-async function fillFolder(dir: DirPlan, { nodeId, clusterId, origin, random }: Build): Promise<BorrowedSegment[]> {
+async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }: Build): Promise<BorrowedSegment[]> {
   const { path, logs } = dir
-  const target = gregorFolderOf(path)
+  const target = gregorDirectoryOf(path)
   const borrowed = await fillLogs(dir)
   const checkpoint = (offsetOf: (log: FoundLog) => number | undefined): string => {
     const known = logs.filter(({ log }) => offsetOf(log) !== undefined)
@@ -136,7 +138,7 @@ async function fillFolder(dir: DirPlan, { nodeId, clusterId, origin, random }: B
 async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
   const borrowed: BorrowedSegment[] = []
   let failure: Error | undefined
-  await forEachBounded(logs, LOGS_AT_ONCE, async (plan) => {
+  await forEachBounded(logs, CONCURRENT_LOGS, async (plan) => {
     try {
       if (failure === undefined) borrowed.push(...(await fillLog(path, plan)))
     } catch (error) {
@@ -146,15 +148,15 @@ async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
   if (failure !== undefined) throw failure
   // A sync between the writes would cost a commit of the file system for each file.
   const written = logs.flatMap(({ log, files }) => {
-    const folder = join(gregorFolderOf(path), log.name)
-    return [...files.filter(({ how }) => how === 'copy').map(({ name }) => join(folder, name)), folder]
+    const directory = join(gregorDirectoryOf(path), log.name)
+    return [...files.filter(({ how }) => how === 'copy').map(({ name }) => join(directory, name)), directory]
   })
-  await forEachBounded(written, LOGS_AT_ONCE, syncPath)
+  await forEachBounded(written, CONCURRENT_LOGS, syncPath)
   return borrowed
 }
 
 async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Promise<BorrowedSegment[]> {
-  const [from, to] = [join(kafkaDir, log.name), join(gregorFolderOf(kafkaDir), log.name)]
+  const [from, to] = [join(kafkaDir, log.name), join(gregorDirectoryOf(kafkaDir), log.name)]
   await mkdir(to)
   for (const { name, how } of files) await (how === 'link' ? link : copy)(join(from, name), join(to, name))
   if (borrowed !== undefined) await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })
@@ -173,14 +175,14 @@ async function copy(from: string, to: string): Promise<void> {
 
 /** The marker goes last: without it, the rest would be somebody else's files. */
 async function clear(target: string, { keepsMarker }: { readonly keepsMarker: boolean }): Promise<void> {
-  const names = (await readdir(target)).filter((name) => !isNoContent(name) && name !== MARKER_FILE)
-  await forEachBounded(names, LOGS_AT_ONCE, (name) => rm(join(target, name), { recursive: true }))
+  const names = (await readdir(target)).filter((name) => !isIgnorableEntry(name) && name !== MARKER_FILE)
+  await forEachBounded(names, CONCURRENT_LOGS, (name) => rm(join(target, name), { recursive: true }))
   if (!keepsMarker) await rm(join(target, MARKER_FILE), { force: true })
 }
 
 async function removeIfUnused(target: string): Promise<void> {
   const names = await readdir(target)
-  if (!names.every(isNoContent)) return
+  if (!names.every(isIgnorableEntry)) return
   for (const name of names) await rm(join(target, name))
   await rmdir(target)
 }

@@ -15,7 +15,7 @@ async function readJson<Content>(path: string): Promise<Content | undefined> {
   }
 }
 
-/** Undefined after the check, and in directories that an earlier release has built. */
+/** Returns undefined once the check has finished, and for directories built by an earlier release. */
 export const readInventory = (metadataDir: string): Promise<Inventory | undefined> =>
   readJson(join(metadataDir, INVENTORY_FILE))
 
@@ -25,7 +25,7 @@ export const readResult = (metadataDir: string): Promise<CheckResult | undefined
 export const saveResult = (metadataDir: string, result: CheckResult): Promise<void> =>
   nodeFileSystem.replaceFile(join(metadataDir, CHECK_FILE), `${JSON.stringify(result, undefined, 2)}\n`)
 
-/** Prepares the check of the first start. */
+/** Saves the inventory for the check that runs on first start. */
 export async function saveInventory(metadataDir: string, inventory: Inventory): Promise<void> {
   await nodeFileSystem.replaceFile(join(metadataDir, INVENTORY_FILE), JSON.stringify(inventory))
   const pending = [PENDING_METADATA, ...inventory.logs.map(logName)]

@@ -13,10 +13,10 @@ export interface CheckedNode extends CheckedCluster {
   readonly isOwnCopy: () => boolean
 }
 
-/** Starts the check beside a running node. */
+/** Starts the check in the background of a running node. */
 export type StartCheck = (node: CheckedNode) => { stop(): Promise<void> }
 
-interface Place {
+interface CheckContext {
   readonly metadataDir: string
   readonly logger: Logger
 }
@@ -25,8 +25,11 @@ const ROUND_MS = 1_000
 const ROUNDS_PER_WARNING = 60
 const LOGGED_MISMATCHES_MAX = 100
 
-/** Reads what is left to check. Undefined if the check is finished. A failed check is logged again at every start. */
-export async function openCheck(place: Place): Promise<StartCheck | undefined> {
+/**
+ * Loads the remaining work, or returns undefined if the check has finished. A failed check is logged again on every
+ * start.
+ */
+export async function openCheck(place: CheckContext): Promise<StartCheck | undefined> {
   const saved = await readResult(place.metadataDir)
   if (saved === undefined) return undefined
   if (saved.pending.length === 0 && verdictOf(saved) === 'failed') logResult(saved, place)
@@ -34,7 +37,7 @@ export async function openCheck(place: Place): Promise<StartCheck | undefined> {
   if (inventory === undefined) return undefined
   return (node) => {
     const check = new ServedCheck(inventory, node, saved)
-    // This runs with the first metadata, before a client can delete a topic or an ACL.
+    // This runs on the first metadata image, before a client can delete a topic or an ACL.
     const checkMetadata = (): void => {
       if (node.image.clusterId !== undefined) check.checkMetadata({ isOwnCopy: node.isOwnCopy() })
     }
@@ -55,7 +58,7 @@ export async function openCheck(place: Place): Promise<StartCheck | undefined> {
 
 async function runCheck(
   check: ServedCheck,
-  { saved, ...place }: Place & { readonly saved: CheckResult },
+  { saved, ...place }: CheckContext & { readonly saved: CheckResult },
   signal: AbortSignal
 ): Promise<void> {
   let pendingCount = saved.pending.length
@@ -73,7 +76,7 @@ async function runCheck(
   }
 }
 
-function logResult(result: CheckResult, { metadataDir, logger }: Place): void {
+function logResult(result: CheckResult, { metadataDir, logger }: CheckContext): void {
   const fields = { served: result.served, changed: result.changed }
   if (verdictOf(result) === 'passed') return logger.info(fields, resultText(result))
   for (const mismatch of result.mismatches.slice(0, LOGGED_MISMATCHES_MAX)) logger.error({}, mismatch)

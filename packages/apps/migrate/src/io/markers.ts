@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { LOG_SUFFIX } from '@gregor/log'
-import { KAFKA_METADATA_FOLDER, type Marker, MARKER_FILE } from '../marker.ts'
-import { gregorFolderOf } from './gregor-folder.ts'
+import { KAFKA_METADATA_DIRECTORY, type Marker, MARKER_FILE } from '../marker.ts'
+import { gregorDirectoryOf } from './gregor-directory.ts'
 
-/** Undefined: `gregor migrate` has not built this folder. */
-export function readMarker(folder: string): Marker | undefined {
-  const path = join(folder, MARKER_FILE)
+/** Returns undefined if the directory was not built by `gregor migrate`. */
+export function readMarker(directory: string): Marker | undefined {
+  const path = join(directory, MARKER_FILE)
   if (!existsSync(path)) return undefined
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Marker
@@ -15,34 +15,34 @@ export function readMarker(folder: string): Marker | undefined {
   }
 }
 
-/** Whether the node of this folder has been a member of a Gregor cluster, which may have taken records. */
-export function hasRun(folder: string): boolean {
-  const path = join(folder, 'meta.properties')
+/** Whether this directory's node has joined a Gregor cluster, which may have accepted records since. */
+export function hasRun(directory: string): boolean {
+  const path = join(directory, 'meta.properties')
   return existsSync(path) && readFileSync(path, 'utf8').includes('gregor.quorum.member=true')
 }
 
 /**
- * Whether a log dir has surely never been Kafka's. Gregor uses such a folder itself: beside the root of a new disk, it would fill
- * another disk.
+ * Whether a log directory is known never to have been used by Kafka. Gregor uses such a directory directly, because a
+ * sibling of a new disk's root would fill up a different disk.
  */
-export function isAddedLater(folder: string): boolean {
-  if (existsSync(gregorFolderOf(folder))) return false
+export function isAddedLater(directory: string): boolean {
+  if (existsSync(gregorDirectoryOf(directory))) return false
   try {
-    if (!readdirSync(folder).includes('meta.properties')) return true
-    return readFileSync(join(folder, 'meta.properties'), 'utf8').includes('gregor.quorum.member=')
+    if (!readdirSync(directory).includes('meta.properties')) return true
+    return readFileSync(join(directory, 'meta.properties'), 'utf8').includes('gregor.quorum.member=')
   } catch {
-    // It may be Kafka's, on a disk that is not mounted or has failed.
+    // The directory may belong to Kafka, on a disk that is unmounted or has failed.
     return false
   }
 }
 
-/** Name and size of the last segment of Kafka's metadata log; undefined = it is gone. */
+/** Returns the name and size of the last segment of Kafka's metadata log, or undefined if the log no longer exists. */
 export function kafkaLogEnd(metadataDir: string): string | undefined {
-  const folder = join(metadataDir, KAFKA_METADATA_FOLDER)
-  const names = existsSync(folder) ? readdirSync(folder) : []
+  const directory = join(metadataDir, KAFKA_METADATA_DIRECTORY)
+  const names = existsSync(directory) ? readdirSync(directory) : []
   const last = names
     .filter((name) => name.endsWith(LOG_SUFFIX))
     .toSorted()
     .at(-1)
-  return last && `${last} ${statSync(join(folder, last)).size}`
+  return last && `${last} ${statSync(join(directory, last)).size}`
 }

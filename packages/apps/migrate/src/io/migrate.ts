@@ -10,13 +10,13 @@ import { importMetadata } from '../plan/import-metadata.ts'
 import { planFiles } from '../plan/plan-files.ts'
 import { MigrationRefused, refuse } from '../refusal.ts'
 import { type Outcome, type Plan, planOf } from '../summary.ts'
-import { buildFolders } from './build.ts'
+import { buildDirectories } from './build.ts'
 import { readResult } from './check-files.ts'
-import { gregorFolderOf } from './gregor-folder.ts'
+import { gregorDirectoryOf } from './gregor-directory.ts'
 import { kafkaLogEnd } from './markers.ts'
 import { checkStopped, type FoundNode, heldLock, readNode } from './read-node.ts'
 import { takeInventory } from './take-inventory.ts'
-import { canLinkFrom, checkRoom, findEarlierTry, noteSurprises } from './targets.ts'
+import { canLinkFrom, checkFreeSpace, findEarlierAttempt, noteCaveats } from './targets.ts'
 
 export interface MigrateOptions {
   readonly isDryRun: boolean
@@ -25,7 +25,10 @@ export interface MigrateOptions {
   readonly onPlan: (plan: Plan) => void
 }
 
-/** Takes over the folders of one stopped node of Apache Kafka. Rejects with MigrationRefused, and has then changed nothing. */
+/**
+ * Migrates the directories of one stopped Apache Kafka node. If it rejects with MigrationRefused, nothing has been
+ * changed.
+ */
 export async function migrate(node: KafkaNode, options: MigrateOptions): Promise<Outcome> {
   try {
     return await checkAndBuild(node, options)
@@ -34,15 +37,15 @@ export async function migrate(node: KafkaNode, options: MigrateOptions): Promise
   }
 }
 
-/** How far Gregor has checked a node that was taken over. Undefined if an earlier release built its directories. */
+/** Returns the check progress of a migrated node, or undefined if an earlier release built its directories. */
 export function checkResultOf({ metadataDir }: KafkaNode): Promise<CheckResult | undefined> {
-  return readResult(gregorFolderOf(metadataDir))
+  return readResult(gregorDirectoryOf(metadataDir))
 }
 
 async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: MigrateOptions): Promise<Outcome> {
   const isRunning = isDryRun && (await heldLock(node)) !== undefined
   if (!isDryRun) await checkStopped(node)
-  const earlier = await findEarlierTry(node)
+  const earlier = await findEarlierAttempt(node)
   if (earlier === 'built') return 'already built'
   if (earlier === 'in use') return 'in use'
   const findings = new Findings()
@@ -54,7 +57,7 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''
   const found = await readNode(node, { isRunning, findings })
   const { image, clusterId } = found
-  const targets = new Map(found.dirs.map(({ path }) => [path, gregorFolderOf(path)]))
+  const targets = new Map(found.dirs.map(({ path }) => [path, gregorDirectoryOf(path)]))
   const importing = { ...node, explicit: node.broker.explicit, targets }
   const records = importMetadata(image, { clusterId, node: importing, random, findings })
   checkFormats(found.dirs, findings)
@@ -70,12 +73,12 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
     linkable.push({ ...dir, target: targets.get(dir.path)!, canLink })
   }
   const dirs = planFiles(image, linkable)
-  await checkRoom(node, dirs, findings)
-  await noteSurprises(dirs, findings)
+  await checkFreeSpace(node, dirs, findings)
+  await noteCaveats(dirs, findings)
   findings.refuseIfAny()
   onPlan(planOf({ node, clusterId, image, dirs, inventory, notes: findings.notes }))
   if (isDryRun) return 'checked'
-  await buildFolders({
+  await buildDirectories({
     dirs,
     nodeId: node.nodeId,
     clusterId,
@@ -85,7 +88,8 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
     random,
     check: async () => {
       await checkStopped(node)
-      const hasStarted = (kafkaLogEnd(node.metadataDir) ?? '') !== logEnd || (await findEarlierTry(node)) === 'in use'
+      const hasStarted =
+        (kafkaLogEnd(node.metadataDir) ?? '') !== logEnd || (await findEarlierAttempt(node)) === 'in use'
       if (hasStarted) refuse('Kafka or Gregor was started during the migration. Stop it and try again')
     }
   })
@@ -111,7 +115,7 @@ function originOf(
   }
 }
 
-/** Failures of the disk are no bugs. */
+/** Turns disk errors into messages for the operator, because they are not bugs. */
 function explained(error: unknown): unknown {
   const { code, message } = asError(error) as NodeJS.ErrnoException
   if (error instanceof FolderLockedError)

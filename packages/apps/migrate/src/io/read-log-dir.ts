@@ -27,21 +27,21 @@ import {
   batchBytesOf,
   BATCH_OVERHEAD_BYTES
 } from '@gregor/protocol'
-import { INSIDE_FOLDER, KAFKA_METADATA_FOLDER } from '../marker.ts'
+import { NESTED_DIRECTORY, KAFKA_METADATA_DIRECTORY } from '../marker.ts'
 import type { FoundDir, FoundLog, KafkaState } from '../plan/found.ts'
 import { offsetsOf } from '../plan/plan-files.ts'
 import { refuse, restartKafka } from '../refusal.ts'
 import { readBytes, retryIfDeleted, scanFile } from './scan-file.ts'
 
-/** Partitions that are read or built at the same time. */
-export const LOGS_AT_ONCE = 16
+/** Number of partitions that are read or built concurrently. */
+export const CONCURRENT_LOGS = 16
 const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
 
-/** Reads names, sizes and small files of a log dir, and of each segment a few bytes. */
+/** Reads the file names, sizes and small files of a log directory, and a few bytes of each segment. */
 export async function readLogDir(path: string, state: KafkaState): Promise<FoundDir> {
   const entries = await readdir(path, { withFileTypes: true })
   const names = entries
-    .filter((entry) => !entry.isFile() && entry.name !== KAFKA_METADATA_FOLDER && entry.name !== INSIDE_FOLDER)
+    .filter((entry) => !entry.isFile() && entry.name !== KAFKA_METADATA_DIRECTORY && entry.name !== NESTED_DIRECTORY)
     .map(({ name }) => name)
   const [recoveryPoints, highWatermarks, starts, cleaned] = await Promise.all(
     [RECOVERY_POINT_FILE, HIGH_WATERMARK_FILE, LOG_START_FILE, CLEANER_OFFSET_FILE].map((name) =>
@@ -49,12 +49,12 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
     )
   )
   const logs: FoundLog[] = []
-  await forEachBounded(names, LOGS_AT_ONCE, async (name) => {
+  await forEachBounded(names, CONCURRENT_LOGS, async (name) => {
     const place = parsePartitionFolder(name)
     if (place === undefined) return
-    const folder = join(path, name)
-    const isDeleted = (): boolean => state === 'running' && !existsSync(folder)
-    const log = await retryIfDeleted(state, async () => (isDeleted() ? undefined : readLog(folder, state)))
+    const directory = join(path, name)
+    const isDeleted = (): boolean => state === 'running' && !existsSync(directory)
+    const log = await retryIfDeleted(state, async () => (isDeleted() ? undefined : readLog(directory, state)))
     if (log === undefined) return
     const highWatermark = highWatermarks!.get(name) ?? 0
     logs.push({
@@ -73,7 +73,7 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
   return { path, logs: sorted, leftovers: names.filter((name) => leftoverName.test(name)) }
 }
 
-/** Undefined when there is no such file. */
+/** Returns undefined if the file does not exist. */
 export function readText(path: string): Promise<string | undefined> {
   return readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error
@@ -87,29 +87,31 @@ async function readCheckpoint(path: string): Promise<ReadonlyMap<string, number>
   return parseOffsetCheckpoint(text) ?? refuse(`${path} is damaged. ${restartKafka}`)
 }
 
-export async function listFiles(folder: string): Promise<FoundLog['files']> {
-  const names = (await readdir(folder)).toSorted()
-  return new Map(await Promise.all(names.map(async (name) => [name, (await stat(join(folder, name))).size] as const)))
+export async function listFiles(directory: string): Promise<FoundLog['files']> {
+  const names = (await readdir(directory)).toSorted()
+  return new Map(
+    await Promise.all(names.map(async (name) => [name, (await stat(join(directory, name))).size] as const))
+  )
 }
 
 async function readLog(
-  folder: string,
+  directory: string,
   state: KafkaState
 ): Promise<Pick<FoundLog, 'topicId' | 'magic' | 'files' | 'leaderEpoch' | 'endOffset'>> {
-  const files = await listFiles(folder)
+  const files = await listFiles(directory)
   const bases = offsetsOf({ files }, LOG_SUFFIX)
   let magic: number = MAGIC_V2
   for (const base of bases) {
     const name = offsetFileName(base, LOG_SUFFIX)
-    if (files.get(name)! > 0) magic = Math.min(magic, await formatOf(join(folder, name)))
+    if (files.get(name)! > 0) magic = Math.min(magic, await formatOf(join(directory, name)))
   }
-  const epochs = parseEpochCheckpoint((await readText(join(folder, LEADER_EPOCH_FILE))) ?? '')
+  const epochs = parseEpochCheckpoint((await readText(join(directory, LEADER_EPOCH_FILE))) ?? '')
   return {
-    topicId: parsePartitionMetadata((await readText(join(folder, PARTITION_METADATA_FILE))) ?? ''),
+    topicId: parsePartitionMetadata((await readText(join(directory, PARTITION_METADATA_FILE))) ?? ''),
     files: state === 'running' ? withoutOpenIndexes(files, bases.at(-1) ?? 0) : files,
     leaderEpoch: epochs?.at(-1)?.epoch ?? -1,
     magic,
-    endOffset: state === 'stopped' ? await findEnd(folder, bases.at(-1), files) : undefined
+    endOffset: state === 'stopped' ? await findEnd(directory, bases.at(-1), files) : undefined
   }
 }
 
@@ -119,20 +121,22 @@ function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): Found
   return new Map([...files].filter(([name]) => !open.includes(name)))
 }
 
-/** Formats have only become newer within a log, so the first batch of a segment tells. */
+/** The message format never gets older within a log, so checking the first batch of a segment is enough. */
 async function formatOf(path: string): Promise<number> {
   const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
-  // A preallocated segment begins with zeros.
+  // A preallocated segment starts with zeros.
   return batchBytesOf(header) === BATCH_OVERHEAD_BYTES ? MAGIC_V2 : magicOf(header)
 }
 
-/** The offset behind the last batch, read from the last entry of the index on. */
-async function findEnd(folder: string, base: number | undefined, files: FoundLog['files']): Promise<number> {
+/** Finds the log end offset by scanning forward from the last index entry. */
+async function findEnd(directory: string, base: number | undefined, files: FoundLog['files']): Promise<number> {
   if (base === undefined) return 0
-  const [path, index] = [join(folder, offsetFileName(base, LOG_SUFFIX)), offsetFileName(base, OFFSET_INDEX_SUFFIX)]
+  const [path, index] = [join(directory, offsetFileName(base, LOG_SUFFIX)), offsetFileName(base, OFFSET_INDEX_SUFFIX)]
   const indexBytes = files.get(index) ?? 0
   const from =
-    indexBytes < OFFSET_INDEX_ENTRY_BYTES ? 0 : (await readBytes(join(folder, index), indexBytes - 4, 4)).readUInt32BE()
+    indexBytes < OFFSET_INDEX_ENTRY_BYTES
+      ? 0
+      : (await readBytes(join(directory, index), indexBytes - 4, 4)).readUInt32BE()
   let end = base
   const tornAt = await scanFile(path, from, (buffer, at) => (end = lastOffsetOf(buffer, at) + 1))
   if (tornAt === undefined && (from === 0 || end > base)) return end

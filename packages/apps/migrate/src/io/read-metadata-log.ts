@@ -5,7 +5,7 @@ import { LOG_SUFFIX, offsetFileName, parseOffsetFileName } from '@gregor/log'
 import { readBatchHeader } from '@gregor/protocol'
 import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { MetadataReplay } from '../kafka/replay.ts'
-import { KAFKA_METADATA_FOLDER } from '../marker.ts'
+import { KAFKA_METADATA_DIRECTORY } from '../marker.ts'
 import type { KafkaState } from '../plan/found.ts'
 import { MigrationRefused, refuse, restartKafka } from '../refusal.ts'
 import { scanFile } from './scan-file.ts'
@@ -14,40 +14,43 @@ import { scanFile } from './scan-file.ts'
 export interface KafkaMetadata {
   readonly image: KafkaImage
   readonly position: { readonly epoch: number; readonly endOffset: number }
-  /** The last file with batches, and the time of the last one. */
+  /** The last file that contains batches, and the timestamp of its last batch. */
   readonly lastWrite: { readonly path: string; readonly timestampMs: number } | undefined
 }
 
 const snapshotName = /^(\d{20})-(\d{10})\.checkpoint$/
 
-/** Reads the newest snapshot and the log behind it. Refuses whatever is torn or missing: it may be anything. Only a running Kafka may be in the middle of its last batch. */
+/**
+ * Reads the newest snapshot and the log after it. Rejects torn or missing data, because any record could have been
+ * lost. A partially written last batch is allowed only while Kafka is running.
+ */
 export async function readMetadataLog(metadataDir: string, state: KafkaState): Promise<KafkaMetadata> {
-  const folder = join(metadataDir, KAFKA_METADATA_FOLDER)
-  const names = (await readdir(folder)).toSorted()
+  const directory = join(metadataDir, KAFKA_METADATA_DIRECTORY)
+  const names = (await readdir(directory)).toSorted()
   const replay = new MetadataReplay()
   const [snapshot, end = 0, epoch = 0] =
     snapshotName.exec(names.findLast((name) => snapshotName.test(name)) ?? '') ?? []
   if (snapshot !== undefined) {
-    await readFile(join(folder, snapshot), { mayBeTorn: false }, (buffer, at) => replay.batch(buffer, at))
-    if (!replay.hasSeenFooter) damaged(`${join(folder, snapshot)} is truncated`)
+    await readFile(join(directory, snapshot), { mayBeTorn: false }, (buffer, at) => replay.batch(buffer, at))
+    if (!replay.hasSeenFooter) damaged(`${join(directory, snapshot)} is truncated`)
   }
   let position = { epoch: Number(epoch), endOffset: Number(end) }
   let lastWrite: KafkaMetadata['lastWrite']
   const bases = names.flatMap((name) => parseOffsetFileName(name, LOG_SUFFIX) ?? [])
   for (const base of bases.filter((_, index) => (bases[index + 1] ?? Infinity) > Number(end))) {
-    const path = join(folder, offsetFileName(base, LOG_SUFFIX))
+    const path = join(directory, offsetFileName(base, LOG_SUFFIX))
     const mayBeTorn = state === 'running' && base === bases.at(-1)
     await readFile(path, { mayBeTorn }, (buffer, at) => {
       const { baseOffset, lastOffset, leaderEpoch, maxTimestamp } = readBatchHeader(buffer, at)
       lastWrite = { path, timestampMs: maxTimestamp }
       if (lastOffset < position.endOffset) return
       if (baseOffset > position.endOffset)
-        damaged(`offsets ${position.endOffset} to ${baseOffset - 1} are missing in ${folder}`)
+        damaged(`offsets ${position.endOffset} to ${baseOffset - 1} are missing in ${directory}`)
       replay.batch(buffer, at, position.endOffset)
       position = { epoch: leaderEpoch, endOffset: lastOffset + 1 }
     })
   }
-  if (position.endOffset === 0) refuse(`Kafka's metadata log in ${folder} is empty. ${restartKafka}`)
+  if (position.endOffset === 0) refuse(`Kafka's metadata log in ${directory} is empty. ${restartKafka}`)
   return { image: replay.image, position, lastWrite }
 }
 

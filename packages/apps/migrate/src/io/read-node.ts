@@ -5,15 +5,15 @@ import { parseProperties } from '@gregor/config'
 import { CLEAN_SHUTDOWN_FILE, LOCK_FILE, nodeFolderLocks, parseCleanShutdown } from '@gregor/log'
 import { kafkaIncarnationId } from '@gregor/metadata'
 import type { Findings } from '../findings.ts'
-import { KAFKA_METADATA_FOLDER, type Origin } from '../marker.ts'
-import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
+import { KAFKA_METADATA_DIRECTORY, type Origin } from '../marker.ts'
+import { type KafkaNode, kafkaDirectoriesOf } from '../node.ts'
 import type { FoundDir, KafkaState } from '../plan/found.ts'
 import { refuse, restartKafka } from '../refusal.ts'
 import { readLogDir, readText } from './read-log-dir.ts'
 import { type KafkaMetadata, readMetadataLog } from './read-metadata-log.ts'
 import { retryIfDeleted } from './scan-file.ts'
 
-/** What the directories of a Kafka node hold. */
+/** The contents of a Kafka node's directories. */
 export interface FoundNode extends KafkaMetadata {
   readonly state: KafkaState
   readonly clusterId: string
@@ -23,8 +23,8 @@ export interface FoundNode extends KafkaMetadata {
 
 /** The lock file that a running Kafka holds, if any. */
 export async function heldLock(node: KafkaNode): Promise<string | undefined> {
-  for (const folder of kafkaFoldersOf(node)) {
-    const lock = join(folder, LOCK_FILE)
+  for (const directory of kafkaDirectoriesOf(node)) {
+    const lock = join(directory, LOCK_FILE)
     if (existsSync(lock) && (await nodeFolderLocks.isHeld(lock))) return lock
   }
   return undefined
@@ -38,21 +38,21 @@ export async function checkStopped(node: KafkaNode): Promise<void> {
   )
 }
 
-/** Reads the folders of a node. Nothing in them is opened for writing. */
+/** Reads a node's directories without opening any file for writing. */
 export async function readNode(
   node: KafkaNode,
   { isRunning, findings }: { readonly isRunning: boolean; readonly findings: Findings }
 ): Promise<FoundNode> {
-  const folders = kafkaFoldersOf(node)
+  const directories = kafkaDirectoriesOf(node)
   const clusters = new Set<string>()
-  for (const folder of folders) clusters.add(await clusterOf(folder, node))
+  for (const directory of directories) clusters.add(await clusterOf(directory, node))
   if (clusters.size > 1)
     refuse(
-      `The directories ${folders.join(', ')} belong to different clusters (${[...clusters].join(', ')}). Correct log.dirs`
+      `The directories ${directories.join(', ')} belong to different clusters (${[...clusters].join(', ')}). Correct log.dirs`
     )
-  if (!existsSync(join(node.metadataDir, KAFKA_METADATA_FOLDER))) {
+  if (!existsSync(join(node.metadataDir, KAFKA_METADATA_DIRECTORY))) {
     refuse(
-      `${node.metadataDir} has no ${KAFKA_METADATA_FOLDER}: Kafka has never run on it, or metadata.log.dir is wrong`
+      `${node.metadataDir} has no ${KAFKA_METADATA_DIRECTORY}: Kafka has never run on it, or metadata.log.dir is wrong`
     )
   }
   const logDirs = node.roles.broker ? node.logDirs : []
@@ -65,37 +65,45 @@ export async function readNode(
     ? lastRun(node, metadata, state === 'stopped' ? markers.map((text) => parseCleanShutdown(text!)) : undefined)
     : undefined
   const dirs = await Promise.all(
-    folders.map(async (path) => (logDirs.includes(path) ? readLogDir(path, state) : { path, logs: [], leftovers: [] }))
+    directories.map(async (path) =>
+      logDirs.includes(path) ? readLogDir(path, state) : { path, logs: [], leftovers: [] }
+    )
   )
   return { ...metadata, state, clusterId: [...clusters][0]!, run, dirs }
 }
 
-async function clusterOf(folder: string, { nodeId }: KafkaNode): Promise<string> {
-  const path = join(folder, 'meta.properties')
+async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<string> {
+  const path = join(directory, 'meta.properties')
   const text = await readText(path)
   if (text === undefined) {
     refuse(
-      `${folder} contains no Kafka data: ${existsSync(folder) ? 'meta.properties is missing' : 'the directory does not exist'}. Run this command on the host of node ${nodeId}, with all its disks mounted`
+      `${directory} contains no Kafka data: ${existsSync(directory) ? 'meta.properties is missing' : 'the directory does not exist'}. Run this command on the host of node ${nodeId}, with all its disks mounted`
     )
   }
   const values = new Map(parseProperties(text).map(({ key, value }) => [key, value]))
-  if (values.has('gregor.quorum.member')) refuse(`${folder} is already a Gregor directory. There is nothing to migrate`)
+  if (values.has('gregor.quorum.member'))
+    refuse(`${directory} is already a Gregor directory. There is nothing to migrate`)
   if (values.get('version') === '0')
-    refuse(`${folder} belongs to a ZooKeeper-based Kafka cluster. Migrate that cluster to KRaft first, with Kafka 3.9`)
+    refuse(
+      `${directory} belongs to a ZooKeeper-based Kafka cluster. Migrate that cluster to KRaft first, with Kafka 3.9`
+    )
   if (values.get('node.id') !== String(nodeId)) {
     refuse(
-      `${folder} belongs to node ${values.get('node.id')} according to ${path}, but node.id is ${nodeId}. Use that node's config file`
+      `${directory} belongs to node ${values.get('node.id')} according to ${path}, but node.id is ${nodeId}. Use that node's config file`
     )
   }
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
 }
 
-/** Clocks of hosts differ a little, and a slow copy of a file ends with records that were written after it began. */
+/**
+ * Allows for clock skew between hosts, and for a slow file copy that includes records written after the copy started.
+ */
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
- * A Kafka that was killed has left all that it acknowledged. A copy that was made while it ran lacks what came afterwards, and the
- * files look the same. But those of a copy were created after their last record, or are links.
+ * Distinguishes a killed Kafka, whose files contain every acknowledged record, from a copy taken while Kafka was
+ * running, which misses later records. The contents look the same, but copied files were created after their last
+ * record, or are hard links.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false
@@ -120,7 +128,10 @@ async function checkKilled(
   )
 }
 
-/** `cleanEpochs`: the broker epochs with which the log dirs were closed (KIP-966); undefined = they were not. */
+/**
+ * `cleanEpochs` holds the broker epoch in which each log directory was closed (KIP-966), or undefined after an unclean
+ * shutdown.
+ */
 function lastRun(
   { nodeId }: KafkaNode,
   { image }: KafkaMetadata,

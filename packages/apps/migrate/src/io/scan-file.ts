@@ -2,7 +2,7 @@ import { nodeFileSystem, scanBatches } from '@gregor/log'
 import { hasValidCrc } from '@gregor/protocol'
 import type { KafkaState } from '../plan/found.ts'
 
-/** Visits the batches of a file from a position on. Resolves with the position of the first one that is not valid, if any. */
+/** Visits the batches of a file, starting at a position. Returns the position of the first invalid batch, if any. */
 export async function scanFile(
   path: string,
   from: number,
@@ -22,7 +22,7 @@ export async function scanFile(
   }
 }
 
-/** Zeros stand for what is beyond the end of the file. */
+/** Bytes past the end of the file are returned as zeros. */
 export async function readBytes(path: string, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.alloc(length)
   const file = await nodeFileSystem.open(path, 'read')
@@ -38,7 +38,7 @@ const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).
 
 const READ_ATTEMPTS = 5
 
-/** A running Kafka deletes and renames files between the listing of a directory and their reading. */
+/** A running Kafka may delete or rename a file after its directory was listed and before the file is read. */
 export async function retryIfDeleted<Result>(state: KafkaState, read: () => Promise<Result>): Promise<Result> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -9,7 +9,7 @@ import { compareMetadata, metadataInventory } from '../check/compare-metadata.ts
 import { EntryReplay, type SkippedRecord } from '../check/entry-replay.ts'
 import { type Entry, type Inventory, type LogInventory, logName } from '../check/inventory.ts'
 import { coordinatorTopics, kafkaPartitionOf } from '../check/kafka-keys.ts'
-import { type Findings, someOf } from '../findings.ts'
+import { type Findings, abbreviatedList } from '../findings.ts'
 import type { FoundLog, KafkaState } from '../plan/found.ts'
 import { offsetsOf } from '../plan/plan-files.ts'
 import { listFiles } from './read-log-dir.ts'
@@ -20,7 +20,9 @@ const STREAMS_TYPES = { first: 17, last: 23 }
 /** Kafka 4.0's caches of topic metadata, which later versions ignore too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/** Lists what Kafka's files hold. Whatever the coordinators would not read, or not find, is an obstacle. */
+/**
+ * Lists the contents of Kafka's files. Any record that the coordinators could not read or find blocks the migration.
+ */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
@@ -57,7 +59,7 @@ export async function takeInventory(
   }
   if (stranded.length > 0) {
     findings.note(
-      `The state of ${someOf([...new Set(stranded)])} is stored in partitions where Kafka does not look for it, probably because partitions were added to an internal topic. This state is not checked`
+      `The state of ${abbreviatedList([...new Set(stranded)])} is stored in partitions where Kafka does not look for it, probably because partitions were added to an internal topic. This state is not checked`
     )
   }
   reportSkipped(skipped, findings)
@@ -73,19 +75,19 @@ interface ReadLog {
   readonly damage: string | undefined
 }
 
-/** Reads all of a coordinator's log. Of other logs it reads only what Kafka had not flushed when it was killed. */
-async function readLog(folder: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
+/** Reads a coordinator log completely. For other logs, reads only the part that a killed Kafka had not flushed. */
+async function readLog(directory: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
   const { topic, recoveryPoint, logStartOffset = 0 } = log
   const replay = coordinatorTopics.includes(topic) ? new EntryReplay(topic, decoderOf(topic)) : undefined
   if (replay === undefined && log.endOffset !== undefined)
     return { endOffset: log.endOffset, entries: [], skipped: [], damage: undefined }
-  const bases = offsetsOf({ files: await listFiles(folder) }, LOG_SUFFIX)
+  const bases = offsetsOf({ files: await listFiles(directory) }, LOG_SUFFIX)
   let endOffset = 0
   let damage: string | undefined
   for (const [index, base] of bases.entries()) {
     const isFlushed = state === 'stopped' || (bases[index + 1] ?? Infinity) <= recoveryPoint
     if (replay === undefined && isFlushed) continue
-    const path = join(folder, offsetFileName(base, LOG_SUFFIX))
+    const path = join(directory, offsetFileName(base, LOG_SUFFIX))
     endOffset = base
     const tornAt = await scanFile(path, 0, (buffer, at) => {
       replay?.batch(buffer, at, logStartOffset)
@@ -108,7 +110,7 @@ function decoderOf(topic: string): (key: Buffer, value: Buffer | null) => unknow
   return (key, value) => codec.decode(key, value)
 }
 
-/** Each key begins with its type, and then the id of its group or transaction. */
+/** Each key starts with its type, followed by the group id or transactional id. */
 function ownerOf(key: Buffer): string {
   try {
     return new Reader(key, { start: 2 }).string()
@@ -125,11 +127,11 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
     return OBSOLETE_TYPES.has(type) ? 'obsolete' : 'unknown'
   }
   for (const [reason, some] of groupBy(records, reasonOf)) {
-    const owners = someOf([...new Set(some.map(({ key }) => ownerOf(key)))])
+    const owners = abbreviatedList([...new Set(some.map(({ key }) => ownerOf(key)))])
     const { log, offset, key, problem } = some[0]!
     const first = `The first is at offset ${offset} of ${log.name}`
     if (reason === 'streams') findings.note(`Only the offsets of the streams groups ${owners} are migrated`)
-    // Kafka skips the types of later versions too, for example after a downgrade.
+    // Kafka also skips record types from later versions, for example after a downgrade.
     if (reason === 'unknown')
       findings.note(
         `Records of ${owners} have a type that Kafka 4.4 does not know, and are ignored. ${first}, type ${key.readInt16BE()}`
@@ -142,7 +144,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Finds before the outage what would fail the check of the first start, as far as the metadata shows it. */
+/** Detects, before the downtime, any metadata problem that would fail the check on first start. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]
@@ -151,5 +153,7 @@ function checkImported(inventory: Inventory, imported: MetadataImage, findings: 
   )
   const mismatches = [...compareMetadata(inventory, imported).mismatches, ...misplaced]
   if (mismatches.length > 0)
-    findings.obstacle(`The converted metadata does not match Kafka's, which is a bug in Gregor: ${someOf(mismatches)}`)
+    findings.obstacle(
+      `The converted metadata does not match Kafka's, which is a bug in Gregor: ${abbreviatedList(mismatches)}`
+    )
 }

@@ -4,29 +4,32 @@ import { dirname, join, resolve } from 'node:path'
 import { groupBy, sizeText } from '@gregor/base'
 import { nodeFileSystem } from '@gregor/log'
 import type { Findings } from '../findings.ts'
-import { CHECK_FILE, folderBeside, MARKER_FILE } from '../marker.ts'
-import { type KafkaNode, kafkaFoldersOf } from '../node.ts'
+import { CHECK_FILE, siblingDirectory, MARKER_FILE } from '../marker.ts'
+import { type KafkaNode, kafkaDirectoriesOf } from '../node.ts'
 import { type DirPlan, totalOf } from '../plan/plan-files.ts'
 import { refuse } from '../refusal.ts'
-import { gregorFolderOf, isVolumeRoot } from './gregor-folder.ts'
+import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/** What an empty folder of Gregor may have: from the file system, from locks, and from the write of a marker. */
-export const isNoContent = (name: string): boolean =>
+/**
+ * Entries that an empty Gregor directory may contain: those created by the file system, by locks and by marker writes.
+ */
+export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
 /**
- * What earlier tries have left. 'built' and 'in use' need nothing more. What is 'outdated' or 'unfinished' has no record of its own,
- * and is built again. So is what an earlier release has built without a check ('unchecked').
+ * The state left by earlier attempts. 'built' and 'in use' need no further work. 'outdated' and 'unfinished'
+ * directories contain no records of their own and are rebuilt, as are 'unchecked' ones, which an earlier release built
+ * without a check.
  */
-export type EarlierTry = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
+export type EarlierAttempt = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 
-/** Refuses when Gregor's folders have something that only they have. */
-export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
-  const targets = kafkaFoldersOf(node).map(gregorFolderOf)
+/** Rejects the migration if Gregor's directories contain data that exists nowhere else. */
+export async function findEarlierAttempt(node: KafkaNode): Promise<EarlierAttempt> {
+  const targets = kafkaDirectoriesOf(node).map(gregorDirectoryOf)
   const markers = targets.map(readMarker)
-  for (const target of targets.filter((folder, index) => markers[index] === undefined && existsSync(folder))) {
-    if ((await readdir(target)).every(isNoContent)) continue
+  for (const target of targets.filter((directory, index) => markers[index] === undefined && existsSync(directory))) {
+    if ((await readdir(target)).every(isIgnorableEntry)) continue
     refuse(`${target} is needed for Gregor's data, but contains other files. Move them elsewhere and try again`)
   }
   const origin = markers[0]?.origin
@@ -45,29 +48,29 @@ export async function findEarlierTry(node: KafkaNode): Promise<EarlierTry> {
   return markers.every((marker) => marker === undefined) ? 'none' : 'unfinished'
 }
 
-/** The folder of Gregor if it is there, else the one in which it will be. */
-function nearestFolder(kafkaFolder: string): string {
-  const target = gregorFolderOf(kafkaFolder)
+/** Returns the Gregor directory if it exists, and otherwise its parent. */
+function nearestDirectory(kafkaDirectory: string): string {
+  const target = gregorDirectoryOf(kafkaDirectory)
   return existsSync(target) ? target : dirname(target)
 }
 
 /**
- * Checks that Gregor's folder can be built, and finds out whether hard links reach it. Only a try tells of two mounts of one file
- * system, which a dry run does not make.
+ * Checks that the Gregor directory can be created, and whether files can be hard-linked into it. Two mounts of one file
+ * system can be detected only by attempting a link, which a dry run does not do.
  */
 export async function canLinkFrom(
-  kafkaFolder: string,
+  kafkaDirectory: string,
   { isDryRun, findings }: { readonly isDryRun: boolean; readonly findings: Findings }
 ): Promise<boolean> {
-  const near = nearestFolder(kafkaFolder)
+  const near = nearestDirectory(kafkaDirectory)
   await access(near, constants.W_OK).catch(() =>
     findings.obstacle(
-      `This user cannot write to ${near}. Create ${gregorFolderOf(kafkaFolder)} as an empty directory owned by the user that runs Kafka, and try again as that user`
+      `This user cannot write to ${near}. Create ${gregorDirectoryOf(kafkaDirectory)} as an empty directory owned by the user that runs Kafka, and try again as that user`
     )
   )
-  if (isDryRun) return (await stat(kafkaFolder)).dev === (await stat(near)).dev
+  if (isDryRun) return (await stat(kafkaDirectory)).dev === (await stat(near)).dev
   const probe = join(near, `.lock.link-${process.pid}`)
-  const isLinked = await link(join(kafkaFolder, 'meta.properties'), probe).then(
+  const isLinked = await link(join(kafkaDirectory, 'meta.properties'), probe).then(
     () => true,
     () => false
   )
@@ -75,26 +78,26 @@ export async function canLinkFrom(
   return isLinked
 }
 
-/** A file or folder takes at least this, and a broker needs some room to start. */
+/** Minimum space for a file or directory, and the extra space that a broker needs to start. */
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 
-/** Checks the room on each file system. */
-export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], findings: Findings): Promise<void> {
+/** Checks the free space on each file system. */
+export async function checkFreeSpace(node: KafkaNode, plans: readonly DirPlan[], findings: Findings): Promise<void> {
   const reserved = node.values['log.dir.reserved.bytes']
   const placed = await Promise.all(
-    plans.map(async (plan) => ({ plan, device: (await stat(nearestFolder(plan.path))).dev }))
+    plans.map(async (plan) => ({ plan, device: (await stat(nearestDirectory(plan.path))).dev }))
   )
   for (const together of groupBy(placed, ({ device }) => device).values()) {
     const needed = together.reduce((sum, { plan }) => sum + bytesNeeded(plan), START_BYTES)
-    const folders = together.map(({ plan }) => plan.path)
-    const free = await nodeFileSystem.freeBytes(nearestFolder(folders[0]!))
-    const names = folders.map(gregorFolderOf).join(', ')
-    const takesRecords = node.roles.broker && folders.some((folder) => node.logDirs.includes(folder))
+    const directories = together.map(({ plan }) => plan.path)
+    const free = await nodeFileSystem.freeBytes(nearestDirectory(directories[0]!))
+    const names = directories.map(gregorDirectoryOf).join(', ')
+    const takesRecords = node.roles.broker && directories.some((directory) => node.logDirs.includes(directory))
     if (free < needed) {
       findings.obstacle(
         `There is not enough space for ${names}: ${sizeText(needed)} is needed, but the disk has ${sizeText(free)} free. ` +
-          `Free some space, or make ${folderBeside(folders[0]!)} a symbolic link to an empty directory on another disk`
+          `Free some space, or make ${siblingDirectory(directories[0]!)} a symbolic link to an empty directory on another disk`
       )
     } else if (takesRecords && free - needed < reserved) {
       findings.note(
@@ -105,10 +108,10 @@ export async function checkRoom(node: KafkaNode, plans: readonly DirPlan[], find
   }
 }
 
-/** Says what will be slow or surprising. */
-export async function noteSurprises(plans: readonly DirPlan[], findings: Findings): Promise<void> {
+/** Adds notes about anything that will be slow or unexpected. */
+export async function noteCaveats(plans: readonly DirPlan[], findings: Findings): Promise<void> {
   for (const { path, target, canLink, logs } of plans) {
-    if (target !== folderBeside(path)) {
+    if (target !== siblingDirectory(path)) {
       findings.note(
         `${path} is the root of a volume, so Gregor's data is in ${target}, which Kafka ignores. Keep that directory when you delete Kafka's files`
       )
@@ -119,13 +122,13 @@ export async function noteSurprises(plans: readonly DirPlan[], findings: Finding
     }
     if (!canLink && logs.length > 0) {
       findings.note(
-        `Cannot create hard links from ${path} to ${gregorFolderOf(path)}, which is on another file system or mount. All records are copied instead, which takes longer`
+        `Cannot create hard links from ${path} to ${gregorDirectoryOf(path)}, which is on another file system or mount. All records are copied instead, which takes longer`
       )
     }
     const owner = (await stat(path)).uid
     if (owner === (process.getuid?.() ?? owner)) continue
     findings.note(
-      `${path} is owned by user id ${owner}. Before starting Gregor as that user, run: chown -R ${owner} ${gregorFolderOf(path)}`
+      `${path} is owned by user id ${owner}. Before starting Gregor as that user, run: chown -R ${owner} ${gregorDirectoryOf(path)}`
     )
   }
 }

@@ -46,7 +46,7 @@ function outOfSync({ topics }: KafkaImage, broker: number): string[] {
   )
 }
 
-/** A control record of the quorum (KIP-853). */
+/** Applies a voters control record (KIP-853). */
 export function setVoters(image: KafkaImage, reader: Reader): void {
   reader.int16() // Version
   image.voters = structsOf(reader, () => {
@@ -57,7 +57,7 @@ export function setVoters(image: KafkaImage, reader: Reader): void {
       host: reader.compactString(),
       port: reader.uint16()
     }))
-    reader.int32() // the two bounds of KRaftVersionFeature
+    reader.int32() // KRaftVersionFeature (minimum and maximum)
     reader.skipTaggedFields()
     return { id, endpoints }
   })

@@ -10,7 +10,7 @@ export interface KafkaBroker {
   readonly rack: string | undefined
   fenced: boolean
   isShuttingDown: boolean
-  /** Its replicas that were out of sync when it began to shut down. */
+  /** The broker's replicas that were out of sync when it started to shut down. */
   lagging: readonly string[]
 }
 
@@ -22,7 +22,7 @@ export interface KafkaPartition {
   elr: readonly number[]
   lastKnownElr: readonly number[]
   leader: number
-  /** The leader, or the last one that the log names; -1 = none. */
+  /** The current or most recent leader in the log, or -1 if there is none. */
   lastLeader: number
   leaderEpoch: number
   partitionEpoch: number
@@ -45,15 +45,15 @@ export interface KafkaVoter {
   readonly endpoints: readonly (HostPort & { readonly name: string })[]
 }
 
-/** The metadata of an Apache Kafka cluster, as far as Gregor has a use for it. */
+/** The parts of an Apache Kafka cluster's metadata that Gregor needs. */
 export class KafkaImage {
   readonly brokers = new Map<number, KafkaBroker>()
-  /** By id. */
+  /** Topics by topic id. */
   readonly topics = new Map<string, KafkaTopic>()
-  /** By `configKey`. */
+  /** Configs by `configKey`. */
   readonly configs = new Map<string, KafkaConfigs>()
   readonly features = new Map<string, number>()
-  /** By id. */
+  /** ACLs by ACL id. */
   readonly acls = new Map<string, Acl>()
   readonly credentials = new Map<
     string,
@@ -63,7 +63,7 @@ export class KafkaImage {
   readonly tokens = new Map<string, DelegationToken>()
   nextProducerId = 0
   isLeavingZooKeeper = false
-  /** None in a static quorum (KIP-853). */
+  /** Empty for a static quorum (KIP-853). */
   voters: readonly KafkaVoter[] = []
 }
 

@@ -8,10 +8,12 @@ import { addPartition, addTopic, changePartition, clearElr, removeTopic } from '
 type Apply = (image: KafkaImage, reader: Reader, version: number) => unknown
 
 const nothing: Apply = () => {}
-/** The states of a move from ZooKeeper in which ZooKeeper still counts (KIP-866). */
+/** ZooKeeper migration states in which the cluster still depends on ZooKeeper (KIP-866). */
 const zooKeeperStates = [1, 2]
 
-/** The records of Kafka's metadata log by their keys: the newest version in Kafka 4.4, and what the record does. */
+/**
+ * Kafka's metadata record types by API key, each with its newest version in Kafka 4.4 and a function that applies it.
+ */
 const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: Apply]>> = {
   0: [4, registerBroker],
   1: [0, (image, reader) => image.brokers.delete(reader.int32())],
@@ -39,7 +41,7 @@ const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: 
   29: [0, nothing] // UnregisterController
 }
 
-/** Records that enclose a change of several batches (KIP-868). */
+/** Record types that delimit a multi-batch metadata transaction (KIP-868). */
 const transaction = { begin: 23, end: 24, abort: 25 }
 const control = { snapshotFooter: 4, voters: 6 }
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
@@ -50,13 +52,13 @@ function setProducerIds(image: KafkaImage, reader: Reader): void {
   image.nextProducerId = reader.int64()
 }
 
-/** Applies the batches of a snapshot, and then those of the log. A transaction without an end has no effect. */
+/** Applies the batches of a snapshot and then of the log. An unfinished transaction has no effect. */
 export class MetadataReplay {
   readonly image = new KafkaImage()
   hasSeenFooter = false
   #held: (() => unknown)[] | undefined
 
-  /** Records below `fromOffset` are skipped. Throws when one is malformed. */
+  /** Skips records below `fromOffset`. Throws if a record is malformed. */
   batch(buffer: Buffer, at: number, fromOffset = 0): void {
     const isOfQuorum = isControl(attributesOf(buffer, at))
     for (const { offset, key, value } of recordsOf(buffer, { at, decompressedBytesMax: BATCH_BYTES_MAX })) {
@@ -72,7 +74,7 @@ export class MetadataReplay {
   }
 
   #record(reader: Reader): void {
-    reader.uvarint() // the version of the frame
+    reader.uvarint() // Frame version
     const [key, version] = [reader.uvarint(), reader.uvarint()]
     if (key === transaction.begin) {
       this.#held = []

@@ -28,7 +28,7 @@ export function addPartition({ topics }: KafkaImage, reader: Reader, version: nu
   topic.partitions[index] = partition
 }
 
-/** The record has only what changes, and no epochs. */
+/** The record contains only the changed fields, and no epochs. */
 export function changePartition({ topics }: KafkaImage, reader: Reader): void {
   const index = reader.int32()
   const partition = topics.get(reader.uuid())?.partitions[index]
@@ -49,7 +49,7 @@ export function changePartition({ topics }: KafkaImage, reader: Reader): void {
   })
 }
 
-/** After a change of `min.insync.replicas` (KIP-966). No name means all topics. */
+/** Clears the ELR after `min.insync.replicas` has changed (KIP-966). An empty topic name means all topics. */
 export function clearElr({ topics }: KafkaImage, reader: Reader): void {
   const name = reader.compactString()
   for (const topic of topics.values()) {

@@ -1,19 +1,19 @@
 import { groupBy } from '@gregor/base'
 import { LOG_SUFFIX, SWAP_SUFFIX } from '@gregor/log'
 import { MAGIC_V2 } from '@gregor/protocol'
-import { type Findings, someOf } from '../findings.ts'
+import { type Findings, abbreviatedList } from '../findings.ts'
 import type { KafkaImage } from '../kafka/kafka-image.ts'
 import { restartKafka } from '../refusal.ts'
 import type { FoundDir, FoundLog } from './found.ts'
 import { completeReplicas } from './import-partition.ts'
 
-/** Checks that the logs of a broker are those that the metadata promises. The cluster elects them without another look. */
+/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without further checks. */
 export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly FoundDir[], findings: Findings): void {
   const logs = dirs.flatMap((dir) => dir.logs)
   const byName = groupBy(logs, ({ name }) => name)
   const namesOf = (matches: (log: FoundLog) => boolean): string[] => logs.filter(matches).map(({ name }) => name)
   const obstacle = (names: readonly string[], sentence: (names: string) => string): void => {
-    if (names.length > 0) findings.obstacle(`${sentence(someOf([...new Set(names)]))}. ${restartKafka}`)
+    if (names.length > 0) findings.obstacle(`${sentence(abbreviatedList([...new Set(names)]))}. ${restartKafka}`)
   }
   obstacle(
     trustedReplicas(image, nodeId).filter((name) => !byName.has(name)),
@@ -37,12 +37,12 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
   const lagging = image.brokers.get(nodeId)?.lagging ?? []
   if (lagging.length > 0)
     findings.note(
-      `This broker's replicas of ${someOf(lagging)} were out of sync. They will catch up from their leaders`
+      `This broker's replicas of ${abbreviatedList(lagging)} were out of sync. They will catch up from their leaders`
     )
   const leftovers = dirs.flatMap((dir) => dir.leftovers)
   if (leftovers.length > 0)
     findings.note(
-      `Directories of deleted topics, stray replicas and unfinished moves between log directories are not migrated: ${someOf(leftovers)}`
+      `Directories of deleted topics, stray replicas and unfinished moves between log directories are not migrated: ${abbreviatedList(leftovers)}`
     )
 }
 
@@ -50,13 +50,13 @@ export function checkFormats(dirs: readonly FoundDir[], findings: Findings): voi
   const old = dirs.flatMap(({ logs }) => logs).filter(({ magic }) => magic < MAGIC_V2)
   for (const [magic, logs] of groupBy(old, (log) => log.magic)) {
     findings.obstacle(
-      `The log of ${someOf(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
+      `The log of ${abbreviatedList(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
         'Delete the old records in Kafka, or copy the topic, which rewrites them in the current format'
     )
   }
 }
 
-/** Replaces `checkLogs` while Kafka runs, because logs and metadata then change between two reads. */
+/** Used instead of `checkLogs` while Kafka is running, because logs and metadata can change between reads. */
 export function noteRunning({ topics }: KafkaImage, findings: Findings): void {
   findings.note(
     'Kafka is running, so the figures will change. The logs are compared with the metadata only after Kafka has stopped'
@@ -65,10 +65,12 @@ export function noteRunning({ topics }: KafkaImage, findings: Findings): void {
     partitions.flatMap(({ replicas, isr }, index) => (isr.length < replicas.length ? `${name}-${index}` : []))
   )
   if (underReplicated.length > 0)
-    findings.note(`Replicas of ${someOf(underReplicated)} are out of sync. Let them catch up before you stop Kafka`)
+    findings.note(
+      `Replicas of ${abbreviatedList(underReplicated)} are out of sync. Let them catch up before you stop Kafka`
+    )
 }
 
-/** The partitions for which a broker may be elected. */
+/** Returns the partitions for which the broker may be elected leader. */
 function trustedReplicas({ topics }: KafkaImage, nodeId: number): string[] {
   return [...topics.values()].flatMap(({ name, partitions }) =>
     partitions.flatMap((state, index) =>
@@ -77,14 +79,16 @@ function trustedReplicas({ topics }: KafkaImage, nodeId: number): string[] {
   )
 }
 
-/** A broker acts only on metadata that its log has, and renames the folders of deleted topics at once. */
+/** A broker acts only on metadata that is in its log, and renames the directories of deleted topics immediately. */
 function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, files }: FoundLog): boolean {
   const state = topicId === undefined ? undefined : topics.get(topicId)?.partitions[partition]
   if (state !== undefined) return leaderEpoch > state.leaderEpoch
   return [...files].some(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0)
 }
 
-/** Kafka removes the file of the same name first. While that is there, the old segments are complete. */
+/**
+ * Kafka deletes the old segment with the same name first. As long as that file exists, the old segments are complete.
+ */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))
 }

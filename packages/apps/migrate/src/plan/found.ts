@@ -1,33 +1,38 @@
-/** Only a dry run reads the files of a Kafka that is running. */
+/** Only a dry run reads files while Kafka is running. */
 export type KafkaState = 'stopped' | 'killed' | 'running'
 
-/** A partition's folder in a log dir of Kafka. */
+/** A partition directory in a Kafka log directory. */
 export interface FoundLog {
   /** `topic-partition` */
   readonly name: string
   readonly topic: string
   readonly partition: number
-  /** Undefined: Kafka has not written it yet, which it does before the first record. */
+  /** Undefined if Kafka has not written the id yet. It does so before the first record. */
   readonly topicId: string | undefined
-  /** Sizes by name, in the order of the names. */
+  /** File sizes by file name, sorted by name. */
   readonly files: ReadonlyMap<string, number>
-  /** The last leader epoch that it has seen; -1 = none. */
+  /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /** Undefined: Kafka was killed, and the last segment may be torn. While Kafka runs, the high watermark. */
+  /**
+   * Undefined if Kafka was killed, because the last segment may be torn. While Kafka is running, this is the high
+   * watermark.
+   */
   readonly endOffset: number | undefined
-  /** The oldest message format among its segments. */
+  /** The oldest message format in any segment of the log. */
   readonly magic: number
-  /** From the checkpoints of the log dir. */
+  /** Read from the log directory's checkpoint files. */
   readonly recoveryPoint: number
   readonly highWatermark: number
   readonly logStartOffset: number | undefined
   readonly cleanedOffset: number | undefined
 }
 
-/** A folder of `log.dirs`, or `metadata.log.dir`. */
+/** An entry of `log.dirs`, or `metadata.log.dir`. */
 export interface FoundDir {
   readonly path: string
   readonly logs: readonly FoundLog[]
-  /** Folders that Kafka was about to delete, had set aside, or was filling for a move between log dirs. */
+  /**
+   * Directories that Kafka was about to delete, had marked as stray, or was filling for a move between log directories.
+   */
   readonly leftovers: readonly string[]
 }

@@ -15,16 +15,16 @@ import {
   isDefaultConfig
 } from '@gregor/config'
 import type { ConfigRecord } from '@gregor/metadata'
-import { type Findings, someOf } from '../findings.ts'
+import { type Findings, abbreviatedList } from '../findings.ts'
 import { configKey, type KafkaConfigs, type KafkaImage } from '../kafka/kafka-image.ts'
-import { folderBeside, folderInside } from '../marker.ts'
+import { siblingDirectory, nestedDirectory } from '../marker.ts'
 import type { KafkaNode } from '../node.ts'
 
-/** The node that converts the metadata. Its settings limit those of groups. */
+/** The node that converts the metadata. Its broker settings bound the allowed values of group configs. */
 export interface ImportingNode extends Pick<KafkaNode, 'nodeId' | 'values'> {
-  /** The keys that its file sets. */
+  /** The keys that the node's config file sets explicitly. */
   readonly explicit: ReadonlyMap<string, string>
-  /** Gregor's directories, by those of Kafka. */
+  /** Maps each Kafka directory to its Gregor directory. */
   readonly targets: ReadonlyMap<string, string>
 }
 
@@ -50,15 +50,15 @@ type Verdict =
   | { readonly type: 'left' | 'obstacle'; readonly why: string }
 
 /**
- * The configs that were set while Kafka ran. Those for what Gregor lacks are left behind. A value that Gregor refuses is an
- * obstacle, because the default in its place might delete records.
+ * Imports Kafka's dynamic configs, except those for features that Gregor does not have. A value that Gregor rejects
+ * blocks the migration, because falling back to the default might delete records.
  */
 export function importConfigs(image: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
   const records = keepPlacement(image, node, findings)
   const others: { readonly isObstacle: boolean; readonly owner: string; readonly sentence: string }[] = []
   for (const resource of image.configs.values()) {
     for (const [key, text] of resource.values) {
-      const verdict = judge(resource, { name: key, text }, node)
+      const verdict = classifyConfig(resource, { name: key, text }, node)
       if (verdict.type === 'kept') {
         records.push({
           type: 'config',
@@ -74,7 +74,7 @@ export function importConfigs(image: KafkaImage, node: ImportingNode, findings: 
     }
   }
   for (const [sentence, alike] of groupBy(others, (other) => other.sentence)) {
-    const whole = sentence.replace('OWNERS', () => someOf(alike.map(({ owner }) => owner)))
+    const whole = sentence.replace('OWNERS', () => abbreviatedList(alike.map(({ owner }) => owner)))
     if (alike[0]!.isObstacle) findings.obstacle(whole)
     else findings.note(whole)
   }
@@ -85,7 +85,7 @@ const tiered =
   "is true: some records are in remote storage, in a format that only Kafka's plugin can read. " +
   'Copy the records to a topic without tiered storage and delete this topic, or migrate with MirrorMaker 2'
 
-function judge(
+function classifyConfig(
   { type, name: owner }: KafkaConfigs,
   { name, text }: { readonly name: string; readonly text: string },
   node: ImportingNode
@@ -110,10 +110,13 @@ function judge(
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }
 
-/** Only a broker knows which of its log dirs are roots of volumes, so the list of another broker names both places. */
+/**
+ * Only the broker itself knows which of its log directories are volume roots, so another broker's list gets both
+ * possible paths.
+ */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
   const moved = (dir: string): string | string[] =>
-    (broker === String(nodeId) ? targets.get(dir) : undefined) ?? [folderBeside(dir), folderInside(dir)]
+    (broker === String(nodeId) ? targets.get(dir) : undefined) ?? [siblingDirectory(dir), nestedDirectory(dir)]
   const dirs = list.split(',').map((dir) => dir.trim())
   return dirs.flatMap((dir) => (dir === '' || dir === '*' ? dir : moved(dir))).join()
 }
@@ -121,8 +124,8 @@ function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingN
 const BALANCE_KEY = 'gregor.balance.enable'
 
 /**
- * Kafka never moves replicas by itself, and does not record which ones an operator has placed. So the balancer starts
- * switched off, unless the operator has set its key.
+ * Kafka never moves replicas automatically and does not record which replicas an operator placed. The balancer
+ * therefore starts disabled, unless the operator has configured it.
  */
 function keepPlacement({ brokers, configs }: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
   const defaults = configs.get(configKey(ConfigResourceType.broker, ''))?.values

@@ -5,12 +5,12 @@ import { isMoving } from './import-partition.ts'
 
 /** The last `metadata.version` of Kafka 4.4. */
 const METADATA_VERSION_MAX = 33
-/** Clients and stored records depend on these. The other features have one level in Gregor. */
+/** Clients and stored records depend on these features. All other features have only one level in Gregor. */
 const imported = ['share.version', 'transaction.version']
-/** The level of `gregor.version` at which partitions can move. */
+/** The `gregor.version` level that enables partition reassignment. */
 const MOVES_LEVEL = 2
 
-/** The levels of features (KIP-584) with which the cluster goes on. */
+/** Returns the feature levels (KIP-584) for the migrated cluster. */
 export function importFeatures(image: KafkaImage, findings: Findings): MetadataRecord[] {
   for (const [name, level] of image.features) {
     const known = features.find((feature) => feature.name === name)
@@ -29,7 +29,7 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
   const records = features
     .filter(({ name }) => imported.includes(name))
     .map((feature) => featureRecord(feature, image.features.get(feature.name) ?? 0))
-  // Kafka's records stay in their partitions of the internal topics.
+  // Records in the internal topics stay in the partitions where Kafka put them.
   records.push(featureRecord(coordinatorVersion, 1))
   const hasMoves = [...image.topics.values()].some(({ partitions }) => partitions.some(isMoving))
   return hasMoves ? [...records, featureRecord(gregorVersion, MOVES_LEVEL)] : records

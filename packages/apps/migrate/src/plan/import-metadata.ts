@@ -12,7 +12,7 @@ import {
   supportedFeatures,
   tokenRecord
 } from '@gregor/metadata'
-import { type Findings, someOf } from '../findings.ts'
+import { type Findings, abbreviatedList } from '../findings.ts'
 import type { KafkaBroker, KafkaImage, KafkaTopic } from '../kafka/kafka-image.ts'
 import { importConfigs, type ImportingNode } from './import-configs.ts'
 import { importFeatures } from './import-features.ts'
@@ -25,12 +25,12 @@ export interface ImportOptions {
   readonly findings: Findings
 }
 
-/** Kafka's metadata as the first snapshot of a Gregor cluster. */
+/** Converts Kafka's metadata into the first snapshot of a Gregor cluster. */
 export function importMetadata(
   image: KafkaImage,
   { clusterId, node, random, findings }: ImportOptions
 ): MetadataRecord[] {
-  noteWhatIsDown(image, findings)
+  noteUnavailable(image, findings)
   return [
     { type: 'cluster', clusterId },
     ...importFeatures(image, findings),
@@ -42,7 +42,7 @@ export function importMetadata(
   ]
 }
 
-/** It is fenced until it registers, and only then is its port for other brokers known. */
+/** The broker stays fenced until it registers, which is also when its inter-broker port becomes known. */
 function importBroker({ id, incarnationId, endpoints, rack }: KafkaBroker): MetadataRecord {
   const registration = {
     id: BrokerId(id),
@@ -76,7 +76,7 @@ function importAccess(
   const invalid = ranges.filter((range) => hostProblem(range) !== undefined)
   if (invalid.length > 0) {
     findings.obstacle(
-      `ACLs contain the invalid address ranges ${someOf(invalid)}, which Gregor would never match. Correct them in Kafka`
+      `ACLs contain the invalid address ranges ${abbreviatedList(invalid)}, which Gregor would never match. Correct them in Kafka`
     )
   }
   return [
@@ -91,7 +91,7 @@ function importAccess(
   ]
 }
 
-function noteWhatIsDown({ brokers, topics }: KafkaImage, findings: Findings): void {
+function noteUnavailable({ brokers, topics }: KafkaImage, findings: Findings): void {
   for (const { id, fenced, isShuttingDown } of brokers.values()) {
     if (!fenced || isShuttingDown) continue
     findings.note(
@@ -105,7 +105,7 @@ function noteWhatIsDown({ brokers, topics }: KafkaImage, findings: Findings): vo
   )
   if (offline.length > 0) {
     findings.note(
-      `No replica of ${someOf(offline)} is known to be complete. As in Kafka, these partitions need an unclean election to get a leader`
+      `No replica of ${abbreviatedList(offline)} is known to be complete. As in Kafka, these partitions need an unclean election to get a leader`
     )
   }
 }

@@ -8,15 +8,16 @@ export const completeReplicas = ({ isr, elr }: KafkaPartition): number[] => [...
 export const isMoving = ({ adding, removing }: KafkaPartition): boolean => adding.length + removing.length > 0
 
 /**
- * A partition begins without a leader, and waits for its last one: only that log is sure to have what was acknowledged with acks=1.
- * The other complete replicas are listed as last known, and lead if that broker was killed (`giveWay` of the controller).
+ * A partition starts without a leader and waits for its last leader, because only that log is certain to contain the
+ * records acknowledged with acks=1. The other complete replicas are listed in the last known ELR, and take over if that
+ * broker was killed (see `giveWay` in the controller).
  */
 export function importPartition(
   place: { readonly topicId: TopicId; readonly partition: PartitionIndex },
   state: KafkaPartition
 ): MetadataRecord[] {
   const complete = completeReplicas(state)
-  // A snapshot names the last leader only as last known.
+  // In a snapshot, the last leader appears only in the last known ELR.
   const last = [state.lastLeader, ...state.lastKnownElr].find((broker) => complete.includes(broker))
   const except = (brokers: readonly number[]): BrokerId[] =>
     state.replicas.filter((broker) => !brokers.includes(broker)).map(BrokerId)

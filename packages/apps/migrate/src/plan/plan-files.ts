@@ -21,7 +21,7 @@ export interface PlannedFile {
 export interface LogPlan {
   readonly log: FoundLog
   readonly files: readonly PlannedFile[]
-  /** The last segment, if it is linked. Gregor then begins an empty one behind it. */
+  /** The last segment, if it is hard-linked. Gregor then starts an empty segment after it. */
   readonly borrowed: PlannedFile | undefined
 }
 
@@ -33,20 +33,21 @@ export interface DirPlan {
   readonly logs: readonly LogPlan[]
 }
 
-/** The last segments of a node are copied, smallest first, up to this sum. */
+/** A node's active segments are copied, smallest first, up to this total size. */
 const COPIED_BYTES_MAX = 256 * 1024 * 1024
 const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /**
- * Decides for each file whether it is linked, copied or left behind. Gregor copies a linked file before it changes it. Kafka does
- * not, so a file is linked only if Kafka will not change its bytes when it runs again.
+ * Decides whether each file is linked, copied or skipped. Gregor copies a linked file before modifying it. Kafka does
+ * not, so a file is linked only if Kafka would not modify its bytes after a rollback.
  */
 export function planFiles(
   image: KafkaImage,
   dirs: readonly (FoundDir & Pick<DirPlan, 'target' | 'canLink'>)[]
 ): DirPlan[] {
   const settledOffset = ({ topicId, partition, highWatermark, recoveryPoint, endOffset }: FoundLog): number => {
-    // Kafka truncates a follower above the high watermark, and after a kill it rewrites indexes from the recovery point on.
+    // Kafka truncates a follower above the high watermark, and after a kill it rebuilds indexes starting at the
+    // recovery point.
     const isAlone = image.topics.get(topicId!)?.partitions[partition]?.replicas.length === 1
     return Math.min(isAlone ? Infinity : highWatermark, endOffset ?? recoveryPoint)
   }
@@ -87,14 +88,14 @@ function planLog(
   const segments = bases.flatMap((base, index) => {
     const next = bases[index + 1] ?? Infinity
     const how = next <= linksUpTo ? 'link' : 'copy'
-    // After a kill these indexes end in megabytes of zeros. Gregor rebuilds them when it checks the segment.
+    // After a kill, these indexes end with megabytes of zeros. Gregor rebuilds them when it recovers the segment.
     const hasIndexes = log.endOffset !== undefined || next <= log.recoveryPoint
     return [
       ...file(offsetFileName(base, LOG_SUFFIX), next === Infinity && borrows ? 'link' : how),
       ...(hasIndexes ? indexSuffixes.flatMap((suffix) => file(offsetFileName(base, suffix), how)) : [])
     ]
   })
-  // Gregor takes a snapshot within the last segment for the end of the log.
+  // Gregor would mistake a producer snapshot inside the last segment for the end of the log.
   const snapshots = offsetsOf(log, SNAPSHOT_SUFFIX)
     .filter(
       (offset) => offset === log.endOffset || (bases.includes(offset) && offset <= (log.endOffset ?? log.recoveryPoint))
@@ -107,12 +108,12 @@ function planLog(
   return { log, files: [...segments, ...snapshots, ...small], borrowed }
 }
 
-/** The offsets in the names of a log's files of one kind, ascending. */
+/** Returns the offsets in the names of the log's files with this suffix, in ascending order. */
 export function offsetsOf({ files }: Pick<FoundLog, 'files'>, suffix: string): number[] {
   return [...files.keys()].flatMap((name) => parseOffsetFileName(name, suffix) ?? [])
 }
 
-/** How many files of a log dir are linked or copied, and their size. */
+/** Returns the number and total size of the linked or copied files in a log directory. */
 export function totalOf(
   { logs }: DirPlan,
   how: PlannedFile['how']

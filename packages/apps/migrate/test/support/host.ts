@@ -8,10 +8,10 @@ import { folderChecksums } from '../../../../../test/support/folder-checksums.ts
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { migrate, MigrationRefused, type Plan } from '../../src/index.ts'
 import type { KafkaNode } from '../../src/node.ts'
-import { type FolderSpec, writeKafkaFolder } from './kafka-folder.ts'
+import { type FolderSpec, writeKafkaFolder } from './kafka-directory.ts'
 import { broker } from './kafka-records.ts'
 
-/** The host of node 1, with a fresh folder for each test. Kafka's log dir is `data`. */
+/** The host of node 1, with a fresh directory for each test. Kafka's log directory is `data`. */
 export class Host {
   folder = ''
 
@@ -26,11 +26,18 @@ export class Host {
 
   node(changes: Partial<KafkaNode> = {}): KafkaNode {
     const roles = { broker: true, controller: true }
-    const folders = { logDirs: [this.path('data')], metadataDir: this.path('data') }
-    return { nodeId: 1, roles, ...folders, values: defaultBrokerConfig, broker: { explicit: new Map() }, ...changes }
+    const directories = { logDirs: [this.path('data')], metadataDir: this.path('data') }
+    return {
+      nodeId: 1,
+      roles,
+      ...directories,
+      values: defaultBrokerConfig,
+      broker: { explicit: new Map() },
+      ...changes
+    }
   }
 
-  /** Brokers 1 to 3 are registered before `metadata`. */
+  /** Writes Kafka's files. Brokers 1 to 3 are registered before the records in `metadata`. */
   kafka(metadata: readonly Buffer[], spec: FolderSpec = {}): Promise<void> {
     return writeKafkaFolder(this.path('data'), { metadata: [broker(1), broker(2), broker(3), ...metadata], ...spec })
   }
@@ -45,7 +52,7 @@ export class Host {
     return { outcome, plan: plan!, notes: plan?.notes.join('\n') ?? '' }
   }
 
-  /** The reasons, after making sure that nothing on the host has changed. */
+  /** Returns the reasons for a rejected migration, after verifying that nothing on the host has changed. */
   async refusal(node: Partial<KafkaNode> = {}): Promise<string> {
     const before = await folderChecksums(this.folder)
     const error: unknown = await this.migrate(node).catch((thrown: unknown) => thrown)
@@ -60,7 +67,7 @@ export class Host {
     return store
   }
 
-  /** The files of a log in Gregor's folder whose names end with `suffix`, as `4.log linked`. */
+  /** Lists the files of a migrated log whose names end with `suffix`, formatted like `4.log linked`. */
   async files(log: string, suffix = ''): Promise<string[]> {
     const folder = this.path('data-gregor', log)
     const names = (await readdir(folder)).filter((name) => name.endsWith(suffix)).toSorted()

@@ -1,4 +1,5 @@
-// The internal topics of Apache Kafka with their default of 50 partitions. test/interop compares the formats with Kafka's.
+// Builds Apache Kafka's internal topics with the default 50 partitions. test/interop verifies the formats against
+// Kafka.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { partitionFor } from '@gregor/coordinator'
@@ -9,7 +10,7 @@ import { partition, topic, topicIdOf } from './kafka-records.ts'
 const PARTITIONS = 50
 export const [OFFSETS, TRANSACTIONS] = ['__consumer_offsets', '__transaction_state']
 
-/** A batch of one record. `owner` selects the partition. */
+/** A single-record batch. `owner` selects the partition. */
 export interface Stored {
   readonly topic: string
   readonly owner: string
@@ -36,7 +37,7 @@ export function stored(owner: string, record: { key: Buffer; value: Buffer | nul
   }
 }
 
-/** In partition 0 of the topic `t`; null is a tombstone. */
+/** An offset commit for partition 0 of topic `t`. A null offset produces a tombstone. */
 export function offset(group: string, committed: number | null, producerId?: number): Stored {
   const value = bytesOf(3, (writer) => {
     writer.int64(committed ?? 0)
@@ -59,7 +60,7 @@ export function endOfTransaction(group: string, producerId: number, type: keyof 
   return { topic: OFFSETS, owner: group, batch }
 }
 
-/** A consumer group (KIP-848) whose one member is `m`. `version` is that of the member's record. */
+/** A consumer group (KIP-848) with the single member `m`. `version` is the version of the member record. */
 export function consumerGroup(group: string, version = 0): Stored[] {
   const member = bytesOf(version, (writer) => writer.raw(Buffer.from('000002630268020274000000ea600001000100', 'hex')))
   return [
@@ -81,7 +82,7 @@ export function transaction(id: string, producerId: number, state: 'Empty' | 'On
   return { ...stored(id, { key: keyOf(0, id), value }), topic: TRANSACTIONS }
 }
 
-/** The metadata records of internal topics that are on broker 1. */
+/** Metadata records that place the internal topics on broker 1. */
 export const internalTopicRecords = (...names: readonly string[]): Buffer[] =>
   names.flatMap((name) => [
     topic(name),
@@ -91,23 +92,23 @@ export const internalTopicRecords = (...names: readonly string[]): Buffer[] =>
 export const segmentOf = (dir: string, { topic: name, owner }: Pick<Stored, 'topic' | 'owner'>): string =>
   join(dir, `${name}-${partitionFor(owner, PARTITIONS)}`, offsetFileName(0, '.log'))
 
-/** Adds all partitions of the topics of the records to a log dir. */
+/** Writes all partitions of the records' topics to a log directory. */
 export async function writeInternalTopics(dir: string, records: readonly Stored[]): Promise<void> {
   for (const name of new Set(records.map((record) => record.topic))) {
     for (let index = 0; index < PARTITIONS; index++) {
-      const folder = join(dir, `${name}-${index}`)
+      const directory = join(dir, `${name}-${index}`)
       const own = records.filter((record) => record.topic === name && partitionFor(record.owner, PARTITIONS) === index)
-      await mkdir(folder, { recursive: true })
-      await writeFile(join(folder, 'partition.metadata'), `version: 0\ntopic_id: ${topicIdOf(name)}`)
-      await writeFile(join(folder, 'leader-epoch-checkpoint'), '0\n1\n5 0\n')
+      await mkdir(directory, { recursive: true })
+      await writeFile(join(directory, 'partition.metadata'), `version: 0\ntopic_id: ${topicIdOf(name)}`)
+      await writeFile(join(directory, 'leader-epoch-checkpoint'), '0\n1\n5 0\n')
       await writeFile(
-        join(folder, offsetFileName(0, '.log')),
+        join(directory, offsetFileName(0, '.log')),
         own.map(({ batch }, baseOffset) => batch(baseOffset))
       )
     }
   }
 }
 
-/** Their hashes have both signs. */
+/** Generates names with both positive and negative hash codes. */
 export const manyNames = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}-${(index * 2_654_435_761).toString(36)}`)

@@ -1,4 +1,4 @@
-// The records of Apache Kafka's metadata log, written by hand from its schemas.
+// Encodes the records of Apache Kafka's metadata log by hand, following its schemas.
 import { Writer } from '@gregor/protocol'
 
 type Write = (writer: Writer) => void
@@ -72,7 +72,7 @@ interface State {
   readonly removing?: readonly number[]
 }
 
-/** Partition 0 unless `index` is given, in leader epoch 5 and partition epoch 7. */
+/** A partition record with leader epoch 5 and partition epoch 7, for partition 0 unless `index` is given. */
 export function partition(name: string, replicas: readonly number[], state: State & { index?: number } = {}): Buffer {
   const { isr = replicas, leader = isr[0] ?? -1, elr = [], lastKnownElr = [], adding = [], removing = [] } = state
   const write: Write = (writer) => {
@@ -162,7 +162,7 @@ export const token = (id: string): Buffer =>
     writer.compactString(id)
   })
 
-/** The value of the control record that names the voters of a dynamic quorum, by their ports. */
+/** The value of a voters control record for a dynamic quorum, given the voters' ports. */
 export function voters(ports: Readonly<Record<number, number>>): Buffer {
   const writer = new Writer()
   writer.int16(0)

@@ -31,10 +31,10 @@ export class ConfigFileError extends Error {
 }
 
 export function describeProblem({ file, line, key, value, message }: FileProblem): string {
-  return `${placeIn(file, line)}: ${value === undefined ? key : `${key}=${value}`}: ${message}`
+  return `${locationIn(file, line)}: ${value === undefined ? key : `${key}=${value}`}: ${message}`
 }
 
-function placeIn(file: string, line: number | undefined): string {
+function locationIn(file: string, line: number | undefined): string {
   return line === undefined ? file : `${file}:${line}`
 }
 
@@ -65,14 +65,14 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
   for (const property of resolved.properties) {
     const { key, line } = property
     if (properties.has(key))
-      warnings.push(`${placeIn(file, line)}: ${key} is set more than once; this line takes effect`)
+      warnings.push(`${locationIn(file, line)}: ${key} is set more than once; this line takes effect`)
     properties.set(key, property)
   }
   const entries = new Map([...properties].map(([key, { value }]) => [key, value]))
   for (const { key, value, line } of properties.values()) {
     const tolerated = toleratedValue(key, value)
     if (tolerated === undefined) continue
-    warnings.push(`${placeIn(file, line)}: ${tolerated.warning}`)
+    warnings.push(`${locationIn(file, line)}: ${tolerated.warning}`)
     if (tolerated.kept === undefined) entries.delete(key)
     else entries.set(key, tolerated.kept)
   }
@@ -80,12 +80,12 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
   const isIgnored = (key: string): boolean => brokerKey(key) === undefined || key === 'config.providers'
   const unresolved = resolved.problems.filter(({ property }) => !isIgnored(property.key))
   for (const { property, message } of resolved.problems) {
-    if (isIgnored(property.key)) warnings.push(`${placeIn(file, property.line)}: ${message}`)
+    if (isIgnored(property.key)) warnings.push(`${locationIn(file, property.line)}: ${message}`)
   }
   const { config, problems, unknown } = parseBrokerConfig(entries)
   const valueless = new Set(resolved.problems.map(({ property }) => property.key))
   const lineOf = (key: string) => properties.get(key)?.line
-  const placeOf = (key: string) => placeIn(file, lineOf(key))
+  const placeOf = (key: string) => locationIn(file, lineOf(key))
 
   for (const { key, nearest } of unknown) {
     const suggestion = nearest === undefined ? '' : `; did you mean ${nearest}?`

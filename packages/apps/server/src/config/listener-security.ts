@@ -17,7 +17,7 @@ export function listenerTlsValues(
 }
 
 /** Refuses settings of secured listeners that name what is not there: without it they would have less security than asked. */
-export function refuseForeignClasses(options: {
+export function rejectUnsupportedClasses(options: {
   readonly config: BrokerConfig
   readonly listeners: readonly Listener[]
   readonly refuse: (key: string, message: string) => void

@@ -24,7 +24,7 @@ import {
 } from './listeners.ts'
 import { defaultPeerListener } from './peer-address.ts'
 import { type PeerListener, peerWarnings } from './peer-listener.ts'
-import { refuseForeignClasses, securityWarnings } from './listener-security.ts'
+import { rejectUnsupportedClasses, securityWarnings } from './listener-security.ts'
 import { readSaslConfig, type SaslConfig } from './sasl-config.ts'
 import { readSecurityProtocols } from './security-protocols.ts'
 import { checkTierConfig } from './tier-config.ts'
@@ -118,7 +118,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     securityProtocol: protocols.get(listener.name) ?? 'PLAINTEXT'
   }))
   const peerListener = { name: peerName ?? '', securityProtocol: protocols.get(peerName ?? '') ?? 'PLAINTEXT' }
-  refuseForeignClasses({ config, listeners: [...clientListeners, peerListener], refuse })
+  rejectUnsupportedClasses({ config, listeners: [...clientListeners, peerListener], refuse })
   warnings.push(...securityWarnings({ config, clientListeners }))
   const sasl = readSaslConfig({
     config,
@@ -217,12 +217,12 @@ function readLogDirs({ values, explicit }: BrokerConfig, refuse: Refuse): string
   const key = values['log.dirs'] === undefined ? 'log.dir' : 'log.dirs'
   // Each is told by the text: lists have no value twice.
   const texts = explicit.get(key)?.split(',') ?? values[key] ?? []
-  const folders = texts.map((text) => resolve(text.trim()))
+  const directories = texts.map((text) => resolve(text.trim()))
   if (texts.some((text) => text.trim() === ''))
     refuse(key, 'has an empty entry: put a directory before and after each comma')
-  const twice = folders.find((folder, index) => folders.indexOf(folder) !== index)
+  const twice = directories.find((directory, index) => directories.indexOf(directory) !== index)
   if (twice !== undefined) refuse(key, `has ${twice} twice`)
-  return folders
+  return directories
 }
 
 function readListeners(texts: readonly string[], refuse: (message: string) => void): ListenerAddress[] {

@@ -1,5 +1,5 @@
 import { type BrokerConfig, type JaasModule, parseJaasFile, readSaslSettings, type SaslSettings } from '@gregor/config'
-import { brokerAccounts, type FoundingUser, parseFoundingUsers } from './founding-users.ts'
+import { brokerAccounts, type BootstrapUser, parseBootstrapUsers } from './bootstrap-users.ts'
 import type { ClientListenerAddress } from './listeners.ts'
 import type { VariableSources } from './variables.ts'
 
@@ -8,7 +8,7 @@ export interface SaslConfig {
   /** The settings of each listener at which clients log in, by its name. */
   readonly listeners: ReadonlyMap<string, SaslSettings>
   /** The users that the cluster gets when it is created. */
-  readonly foundingUsers: readonly FoundingUser[]
+  readonly bootstrapUsers: readonly BootstrapUser[]
 }
 
 export function readSaslConfig(options: {
@@ -30,9 +30,9 @@ export function readSaslConfig(options: {
     listeners.set(name, settings)
   }
   const key = 'gregor.bootstrap.scram'
-  const named = parseFoundingUsers(config.values[key] ?? '')
+  const named = parseBootstrapUsers(config.values[key] ?? '')
   if (!named.ok) refuse(key, named.error)
-  return { listeners, foundingUsers: [...brokerAccounts([...listeners.values()]), ...(named.ok ? named.value : [])] }
+  return { listeners, bootstrapUsers: [...brokerAccounts([...listeners.values()]), ...(named.ok ? named.value : [])] }
 }
 
 /** The file that `KAFKA_OPTS` gives to the JVM of Kafka, which has no other place for login modules in old setups. */

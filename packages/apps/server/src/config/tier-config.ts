@@ -26,12 +26,12 @@ export function checkTierConfig(config: BrokerConfig, findings: Findings): Broke
     )
     return { values: { ...values, [ENABLE]: false }, explicit: new Map([...explicit, [ENABLE, 'false']]) }
   }
-  checkPlace(config, findings)
+  checkLocation(config, findings)
   checkCredentials(config, findings)
   return config
 }
 
-function checkPlace({ values }: BrokerConfig, { refuse }: Findings): void {
+function checkLocation({ values }: BrokerConfig, { refuse }: Findings): void {
   const endpoint = values[ENDPOINT]
   if (values[BUCKET] === undefined) refuse(BUCKET, `is required with ${ENABLE}=true: the name of an existing bucket`)
   if (endpoint === undefined || !URL.canParse(endpoint)) {

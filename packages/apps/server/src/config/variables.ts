@@ -109,9 +109,9 @@ function there(value: string | undefined, problem: string): string {
 
 /** Throws for a path that is not below an allowed one. */
 function allowedPaths(list: string | undefined): (path: string) => void {
-  const folders = list?.split(',').map((folder) => folder.trim().replace(/\/$/, ''))
+  const directories = list?.split(',').map((directory) => directory.trim().replace(/\/$/, ''))
   return (path) => {
-    const below = folders?.some((folder) => path === folder || path.startsWith(`${folder}/`)) ?? true
+    const below = directories?.some((directory) => path === directory || path.startsWith(`${directory}/`)) ?? true
     if (!below || path.split('/').includes('..')) throw new Error(`allowed.paths does not allow ${path}`)
   }
 }

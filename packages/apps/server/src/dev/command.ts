@@ -114,7 +114,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     '',
     '  Try next, in another terminal:',
     // A clone's commands are in no folder that a shell looks into.
-    ...(process.env['npm_lifecycle_event'] === undefined ? [] : [`    export PATH=${binFolder()}:$PATH`]),
+    ...(process.env['npm_lifecycle_event'] === undefined ? [] : [`    export PATH=${binDirectory()}:$PATH`]),
     ...(addresses[0] === defaultBootstrap ? [] : [`    export GREGOR_BOOTSTRAP=${addresses[0]}`]),
     '    gregor topics create greetings',
     '    echo hello | gregor produce greetings',
@@ -133,7 +133,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
 }
 
 /** The folder of the package from which npm was started. */
-function binFolder(): string {
+function binDirectory(): string {
   return join(dirname(process.env['npm_package_json'] ?? resolve('package.json')), 'node_modules', '.bin')
 }
 

@@ -3,7 +3,7 @@ import type { ProcessEnd } from '../dev/io/broker-process.ts'
 import type { AdminAnswer } from '../node/admin-answers.ts'
 import type { ProcessConfig } from './host-config.ts'
 import type { HostProcess } from './io/start-process.ts'
-import { RestartPauses } from './restart-pauses.ts'
+import { RestartBackoff } from './restart-backoff.ts'
 
 export interface HostedBrokerPorts {
   readonly startProcess: (config: ProcessConfig) => HostProcess
@@ -13,16 +13,16 @@ export interface HostedBrokerPorts {
 }
 
 /** A frozen process must not take the metrics of the others with it: Prometheus waits 10 s for a page. */
-const ANSWER_MS = 8_000
+const RESPONSE_TIMEOUT_MS = 8_000
 /** For a plan of moves, the controller first asks all brokers. */
 const PLAN_MS = 60_000
 
 /** One broker of this host: a process, and the next one when it ends. */
 export class HostedBroker {
   readonly id: number
-  readonly #onHopeless: (broker: HostedBroker) => void
+  readonly #onGiveUp: (broker: HostedBroker) => void
   readonly #ports: HostedBrokerPorts
-  readonly #pauses = new RestartPauses()
+  readonly #backoff = new RestartBackoff()
   #config: ProcessConfig
   /** Undefined between two processes. */
   #process: HostProcess | undefined
@@ -32,12 +32,12 @@ export class HostedBroker {
   /** Resolves when no process runs that was told to stop. */
   #stopped: Promise<unknown> = Promise.resolve()
 
-  /** `onHopeless`: called when it is of no use to start it again. */
-  constructor(config: ProcessConfig, ports: HostedBrokerPorts, onHopeless: (broker: HostedBroker) => void) {
+  /** `onGiveUp`: called when it is of no use to start it again. */
+  constructor(config: ProcessConfig, ports: HostedBrokerPorts, onGiveUp: (broker: HostedBroker) => void) {
     this.id = config.config.nodeId
     this.#config = config
     this.#ports = ports
-    this.#onHopeless = onHopeless
+    this.#onGiveUp = onGiveUp
   }
 
   get config(): ProcessConfig {
@@ -77,9 +77,9 @@ export class HostedBroker {
 
   /** What its admin server answers to a URL. */
   async ask(url: string): Promise<AdminAnswer> {
-    const timeoutMs = url.startsWith('/balance') ? PLAN_MS : ANSWER_MS
-    const answer = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
-    return answer ?? { status: 503, text: 'its process does not respond: check its log\n' }
+    const timeoutMs = url.startsWith('/balance') ? PLAN_MS : RESPONSE_TIMEOUT_MS
+    const response = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
+    return response ?? { status: 503, text: 'its process does not respond: check its log\n' }
   }
 
   readonly handOver: HostProcess['handOver'] = (socket, first) => this.#process?.handOver(socket, first) ?? false
@@ -99,14 +99,14 @@ export class HostedBroker {
     const { scheduler, logger } = this.#ports
     this.#process = undefined
     const how = end.signal === null ? `with code ${end.code}` : `on signal ${end.signal}`
-    const pauseMs = this.#hasServed ? this.#pauses.next(ranMs) : undefined
-    if (pauseMs === undefined) {
+    const backoffMs = this.#hasServed ? this.#backoff.next(ranMs) : undefined
+    if (backoffMs === undefined) {
       const when = this.#hasServed ? 'repeatedly' : 'before it served clients'
       logger.error({ broker: this.id }, `broker ${this.id} exited ${how}, ${when}: see its log for the cause`)
-      this.#onHopeless(this)
+      this.#onGiveUp(this)
       return
     }
-    logger.warn({ broker: this.id }, `broker ${this.id} exited ${how}: restarting in ${pauseMs / 1000} s`)
-    this.#timer = scheduler.after(pauseMs, () => void this.start())
+    logger.warn({ broker: this.id }, `broker ${this.id} exited ${how}: restarting in ${backoffMs / 1000} s`)
+    this.#timer = scheduler.after(backoffMs, () => void this.start())
   }
 }

@@ -32,7 +32,7 @@ export function settingsOfProcess(first: NodeConfig, index: number): ProcessSett
     // One page has the metrics of all.
     ['admin.port', String(admin?.port ?? -1)]
   ]
-  return new Map(index === 0 ? ofAll : [...ofAll, ...settingsOfFurther(first, index)])
+  return new Map(index === 0 ? ofAll : [...ofAll, ...settingsOfAdditional(first, index)])
 }
 
 /** Of the budget of the host. */
@@ -41,7 +41,7 @@ function memoryOfProcess({ values, broker }: NodeConfig): number {
   return broker.explicit.has('gregor.memory.max.bytes') ? Math.floor(bytes / values['gregor.processes']) : bytes
 }
 
-function settingsOfFurther(first: NodeConfig, index: number): [string, string | undefined][] {
+function settingsOfAdditional(first: NodeConfig, index: number): [string, string | undefined][] {
   const { clientListeners, rpc, peerListener, advertised, advertisedRpc, logDirs, values } = first
   const id = idOfProcess(first, index)
   const above = portsAbove(first, index)
@@ -49,7 +49,7 @@ function settingsOfFurther(first: NodeConfig, index: number): [string, string | 
     const address = { host, port: port + above }
     return `${name}://${host === '' ? `:${address.port}` : addressText(address)}`
   }
-  const folder = (dir: string): string => join(dir, BROKERS_FOLDER, String(id))
+  const directory = (dir: string): string => join(dir, BROKERS_FOLDER, String(id))
   const cordoned = values['cordoned.log.dirs']
   return [
     ['process.roles', 'broker'],
@@ -60,12 +60,12 @@ function settingsOfFurther(first: NodeConfig, index: number): [string, string | 
       'advertised.listeners',
       [...advertised.map((each) => text(each.name, each)), text(peerListener.name, advertisedRpc)].join(',')
     ],
-    ['log.dirs', logDirs.map(folder).join(',')],
+    ['log.dirs', logDirs.map(directory).join(',')],
     ['log.dir', undefined],
-    ['metadata.log.dir', values['metadata.log.dir'] === undefined ? undefined : folder(first.metadataDir)],
+    ['metadata.log.dir', values['metadata.log.dir'] === undefined ? undefined : directory(first.metadataDir)],
     [
       'cordoned.log.dirs',
-      cordoned.length === 0 ? undefined : cordoned.map((dir) => (dir === '*' ? dir : folder(dir))).join(',')
+      cordoned.length === 0 ? undefined : cordoned.map((dir) => (dir === '*' ? dir : directory(dir))).join(',')
     ]
   ]
 }

@@ -14,7 +14,7 @@ import { adviseNode } from '../node-advice.ts'
 import { type AdminAnswer, refusal } from '../node/admin-answers.ts'
 import { endpointText } from '../node/listen-problem.ts'
 import { httpConnectionsMax } from '../node/plan-descriptors.ts'
-import { hostAnswer } from './host-answers.ts'
+import { hostResponse } from './host-responses.ts'
 import { changeProblem, type HostConfig } from './host-config.ts'
 import { startProcess } from './io/start-process.ts'
 import { Supervisor } from './supervisor.ts'
@@ -31,7 +31,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   let failed = false
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
-  const answer = (url: string): Promise<AdminAnswer> => hostAnswer(supervisor.brokers, url)
+  const answer = (url: string): Promise<AdminAnswer> => hostResponse(supervisor.brokers, url)
   const supervisor = new Supervisor(
     {
       startProcess: (config) => startProcess(file, config, answer),
@@ -90,7 +90,7 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
 /** Metrics and health are one page for all brokers. Other connections go to the first broker that serves. */
 function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
   return new AdminHttp({
-    answer: (url) => hostAnswer(supervisor.brokers, url),
+    answer: (url) => hostResponse(supervisor.brokers, url),
     handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
     serve: async () =>
       refusal(503, 'No broker on this host is ready yet; /readyz shows why. Try again, or use another host.'),

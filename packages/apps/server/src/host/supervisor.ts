@@ -2,24 +2,24 @@ import type { HostConfig, ProcessConfig } from './host-config.ts'
 import { HostedBroker, type HostedBrokerPorts } from './hosted-broker.ts'
 
 /** How often a restarted broker is asked whether its replicas are in sync. */
-const LOOK_MS = 250
+const POLL_INTERVAL_MS = 250
 /** How often the log says what a restart waits for. */
-const TELL_MS = 30_000
+const LOG_INTERVAL_MS = 30_000
 
 /** The brokers of one host, as one unit. */
 export class Supervisor {
   readonly #ports: HostedBrokerPorts
-  readonly #onHopeless: () => void
+  readonly #onGiveUp: () => void
   /** The node of the config file is the first. */
   #brokers: readonly HostedBroker[] = []
   #stopping = false
   /** It starts with a config that none had before. */
   #trying: HostedBroker | undefined
 
-  /** `onHopeless`: called when a broker cannot run, so that the unit should end. */
-  constructor(ports: HostedBrokerPorts, onHopeless: () => void) {
+  /** `onGiveUp`: called when a broker cannot run, so that the unit should end. */
+  constructor(ports: HostedBrokerPorts, onGiveUp: () => void) {
     this.#ports = ports
-    this.#onHopeless = onHopeless
+    this.#onGiveUp = onGiveUp
   }
 
   get brokers(): readonly HostedBroker[] {
@@ -80,7 +80,7 @@ export class Supervisor {
 
   #host(config: ProcessConfig): HostedBroker {
     return new HostedBroker(config, this.#ports, (broker) => {
-      if (broker !== this.#trying) this.#onHopeless()
+      if (broker !== this.#trying) this.#onGiveUp()
     })
   }
 
@@ -102,15 +102,15 @@ export class Supervisor {
 
   async #untilInSync(broker: HostedBroker): Promise<void> {
     const { clock, scheduler, logger } = this.#ports
-    let tellMs = clock.monotonicMs() + TELL_MS
+    let tellMs = clock.monotonicMs() + LOG_INTERVAL_MS
     while (!this.#stopping) {
       const { status, text } = await broker.ask('/in-sync')
       if (status === 200) return
       if (clock.monotonicMs() >= tellMs) {
-        tellMs += TELL_MS
+        tellMs += LOG_INTERVAL_MS
         logger.info({ broker: broker.id }, `the next restart is waiting for broker ${broker.id}: ${text.trim()}`)
       }
-      await new Promise<void>((resolve) => void scheduler.after(LOOK_MS, resolve))
+      await new Promise<void>((resolve) => void scheduler.after(POLL_INTERVAL_MS, resolve))
     }
   }
 }

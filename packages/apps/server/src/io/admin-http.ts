@@ -82,7 +82,7 @@ export class AdminHttp {
   accept(socket: Socket, first?: Buffer): void {
     const giveUp = (): void => void socket.destroy()
     socket.on('error', giveUp)
-    if (!this.#makeRoom()) return giveUp()
+    if (!this.#evictConnection()) return giveUp()
     const connection = { socket, arrival: this.#arrivalOf(socket), requests: 0 }
     this.#connections.add(connection)
     socket.once('close', () => this.#connections.delete(connection))
@@ -100,7 +100,7 @@ export class AdminHttp {
   }
 
   /** Idle connections must neither use up the file descriptors of the broker nor keep others out. */
-  #makeRoom(): boolean {
+  #evictConnection(): boolean {
     if (this.#connections.size < this.#options.connectionsMax) return true
     const idle = [...this.#connections].find(({ requests }) => requests === 0)
     idle?.socket.destroy()

@@ -6,8 +6,8 @@ import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
 
 /** How often the memory of buffers is checked: seldom while they use little. */
-const LOOK_MS = 100
-const QUIET_LOOK_MS = 400
+const POLL_INTERVAL_MS = 100
+const IDLE_POLL_INTERVAL_MS = 400
 
 /** Collects garbage when buffers take about `bytesMax`, as long as the process runs. */
 export function limitBuffers(bytesMax: number): void {
@@ -19,7 +19,7 @@ export function limitBuffers(bytesMax: number): void {
       collect()
       pacer.collected(bufferBytes())
     }
-    setTimeout(look, untilNextTick(nodeClock, bytes < bytesMax / 8 ? QUIET_LOOK_MS : LOOK_MS)).unref()
+    setTimeout(look, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
   look()
 }

@@ -9,14 +9,14 @@ export type CompactionTask = { readonly pass: number } & (
   | { readonly clean: Uint8Array }
   | { readonly end: true }
 )
-export type CompactionAnswer = Result<Offset | CleanedBatches | undefined, DamagedAt>
+export type CompactionReply = Result<Offset | CleanedBatches | undefined, DamagedAt>
 
 /** The logs of a log dir are compacted one after the other. */
 const IDLE_MS = 10_000
 
 /** Compacts logs in a worker thread, because compaction decodes millions of records. */
 export class CompactionThread {
-  readonly #thread: WorkerThread<CompactionTask, CompactionAnswer>
+  readonly #thread: WorkerThread<CompactionTask, CompactionReply>
   #passes = 0
 
   constructor(entry = workerFile(import.meta.url, 'compaction-worker')) {
@@ -30,12 +30,12 @@ export class CompactionThread {
     thread.ask({ pass, begin: options }, [options.aborted.buffer, options.producers.buffer]).catch(() => {})
     return {
       async noteKeys(batches) {
-        const answer = await thread.ask({ pass, noteKeys: batches }, [batches.buffer as ArrayBuffer])
-        return answer as Result<Offset | undefined, DamagedAt>
+        const response = await thread.ask({ pass, noteKeys: batches }, [batches.buffer as ArrayBuffer])
+        return response as Result<Offset | undefined, DamagedAt>
       },
       async clean(batches) {
-        const answer = await thread.ask({ pass, clean: batches }, [batches.buffer as ArrayBuffer])
-        return answer as Result<CleanedBatches, DamagedAt>
+        const response = await thread.ask({ pass, clean: batches }, [batches.buffer as ArrayBuffer])
+        return response as Result<CleanedBatches, DamagedAt>
       },
       close() {
         thread.ask({ pass, end: true }, []).catch(() => {})

@@ -4,7 +4,7 @@ import { ok, type Result } from '@gregor/base'
 import { type CleanedBatches, CompactionPass, type DamagedAt } from '@gregor/log'
 import { prepareZstd } from '@gregor/protocol'
 import { garbageCollector } from './collect-garbage.ts'
-import type { CompactionAnswer, CompactionTask } from './compaction-thread.ts'
+import type { CompactionReply, CompactionTask } from './compaction-thread.ts'
 
 /** The worker of `CompactionThread`: handles one message after the other, and answers in order. */
 const port = parentPort!
@@ -18,27 +18,27 @@ const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
 if (process.platform === 'linux') setPriority(Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW))
 
 // Messages are queued until there is a listener. (A top-level await would not work in a CommonJS file.)
-void prepareZstd().then(() => port.on('message', answer))
+void prepareZstd().then(() => port.on('message', response))
 
-function answer(task: CompactionTask): void {
+function response(task: CompactionTask): void {
   const pass = passes.get(task.pass)
-  if ('noteKeys' in task) return port.postMessage(pass!.noteKeys(bufferOf(task.noteKeys)) satisfies CompactionAnswer)
-  if ('clean' in task) return answerCleaned(pass!.clean(bufferOf(task.clean)))
+  if ('noteKeys' in task) return port.postMessage(pass!.noteKeys(bufferOf(task.noteKeys)) satisfies CompactionReply)
+  if ('clean' in task) return replyCleaned(pass!.clean(bufferOf(task.clean)))
   if ('begin' in task) passes.set(task.pass, new CompactionPass(task.begin))
   else {
     passes.delete(task.pass)
     // The next pass needs the memory that this one used for its keys.
     collect()
   }
-  port.postMessage(ok(undefined) satisfies CompactionAnswer)
+  port.postMessage(ok(undefined) satisfies CompactionReply)
 }
 
 /** Transfers what is left, without a copy unless it is small: small buffers share their memory. */
-function answerCleaned(cleaned: Result<CleanedBatches, DamagedAt>): void {
-  if (!cleaned.ok) return port.postMessage(cleaned satisfies CompactionAnswer)
+function replyCleaned(cleaned: Result<CleanedBatches, DamagedAt>): void {
+  if (!cleaned.ok) return port.postMessage(cleaned satisfies CompactionReply)
   const given = cleaned.value.left
   const left = given.length < Buffer.poolSize ? new Uint8Array(given) : given
-  port.postMessage(ok({ ...cleaned.value, left }) satisfies CompactionAnswer, [left.buffer as ArrayBuffer])
+  port.postMessage(ok({ ...cleaned.value, left }) satisfies CompactionReply, [left.buffer as ArrayBuffer])
 }
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length)

@@ -8,7 +8,7 @@ import { nodeClock } from './node-ports.ts'
 
 /** The shortest period for averages, however often the metrics are scraped. */
 const WINDOW_MS = 10_000
-const DELAY_LOOK_MS = 200
+const DELAY_SAMPLE_MS = 200
 
 /** The state of a broker, as Kafka numbers it. */
 export type BrokerState = 1 | 3 | 6
@@ -30,13 +30,13 @@ export function registerProcessGauges(metrics: Metrics, { state, lostLogLines }:
     lost.inc(lostLogLines() - counted)
     counted = lostLogLines()
   })
-  keepIdleness(metrics)
-  keepMemory(metrics)
-  keepDiskBytes(metrics)
-  return keepDelays(metrics)
+  trackIdleRatio(metrics)
+  trackMemory(metrics)
+  trackDiskBytes(metrics)
+  return trackDelays(metrics)
 }
 
-function keepIdleness(metrics: Metrics): void {
+function trackIdleRatio(metrics: Metrics): void {
   const idle = [processMetrics.handlerIdle, processMetrics.networkIdle, processMetrics.networkIdleUnsuffixed].map(
     (definition) => metrics.gauge(definition)
   )
@@ -56,11 +56,11 @@ function keepIdleness(metrics: Metrics): void {
   })
 }
 
-function keepDelays(metrics: Metrics): () => void {
+function trackDelays(metrics: Metrics): () => void {
   const delay = metrics.histogram(processMetrics.loopDelay)
   let timer: NodeJS.Timeout
   const look = (): void => {
-    const waitMs = untilNextTick(nodeClock, DELAY_LOOK_MS)
+    const waitMs = untilNextTick(nodeClock, DELAY_SAMPLE_MS)
     const dueMs = performance.now() + waitMs
     timer = setTimeout(() => {
       delay.observe(Math.max(0, performance.now() - dueMs) / 1000)
@@ -71,7 +71,7 @@ function keepDelays(metrics: Metrics): () => void {
   return () => clearTimeout(timer)
 }
 
-function keepMemory(metrics: Metrics): void {
+function trackMemory(metrics: Metrics): void {
   const of = (kind: string) => metrics.gauge(processMetrics.memoryBytes, { kind })
   const resident = of('resident')
   const heap = of('heap')
@@ -97,7 +97,7 @@ function memoryLimit(): number {
 }
 
 /** A file in the kernel's memory, which is read synchronously. The gauges stay at 0 when it does not exist. */
-function keepDiskBytes(metrics: Metrics): void {
+function trackDiskBytes(metrics: Metrics): void {
   const read = metrics.gauge(processMetrics.diskReadBytes)
   const written = metrics.gauge(processMetrics.diskWriteBytes)
   metrics.onScrape(() => {

@@ -16,7 +16,7 @@ export interface PrometheusMetrics extends Metrics {
 }
 
 /** About how many series are written in one turn of the event loop; requests are served in between. */
-const SERIES_PER_TURN = 500
+const SERIES_PER_YIELD = 500
 
 /**
  * How often the event loop's lag is sampled for `nodejs_eventloop_lag_*`, in ms. The default of 10 would wake up an idle broker
@@ -87,7 +87,7 @@ async function textOf(families: Iterable<MetricFamily>, clock: Clock): Promise<s
   for (const family of families) {
     text += family.text(clock.monotonicMs())
     written += family.size
-    if (written < SERIES_PER_TURN) continue
+    if (written < SERIES_PER_YIELD) continue
     written = 0
     await yieldToEventLoop()
   }

@@ -7,7 +7,7 @@ import { decodeConfigFile } from '../config/decode-file.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { VariableSources } from '../config/variables.ts'
 import { type HostConfig, readHostConfig, warnOfCores } from '../host/host-config.ts'
-import { warnOfUnserved } from './unserved-folders.ts'
+import { warnOfUnserved } from './unserved-directories.ts'
 
 const readFile = (path: string): string => decodeConfigFile(readFileSync(path))
 

@@ -84,7 +84,7 @@ export class Recorder {
       ...this.#freeBytes
     })
     if (now.atMs < this.#watchedUntilMs) this.#collect(SAMPLE_EVERY_MS / 2)
-    if (this.#freeBytes !== undefined) void this.#askDisks()
+    if (this.#freeBytes !== undefined) void this.#queryDisks()
   }
 
   #collect(freshMs: number): void {
@@ -131,7 +131,7 @@ export class Recorder {
     }
   }
 
-  async #askDisks(): Promise<void> {
+  async #queryDisks(): Promise<void> {
     this.#freeBytes = undefined
     const dirs = await this.#node.logs.describeDirs().catch(() => [])
     this.#freeBytes = Object.fromEntries(dirs.map(({ path, freeBytes }) => [`free:${path}`, freeBytes ?? Number.NaN]))

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import type { Logger } from '@gregor/base'
 
 /** How often the watchdog checks the process. */
-const LOOK_SECONDS = 0.2
+const POLL_INTERVAL_SECONDS = 0.2
 
 /**
  * Only builtins of bash: the watchdog forks nothing, uses about 3 MB, and its input ends with the broker. `read` waits, and
@@ -13,7 +13,7 @@ const LOOK_SECONDS = 0.2
 const script = `
 broker=$1 looks=$2 node=$3 message=$4 stopped=0
 while :; do
-  read -r -t ${LOOK_SECONDS}
+  read -r -t ${POLL_INTERVAL_SECONDS}
   [ $? -le 128 ] && exit 0
   read -r stat < /proc/$broker/stat || exit 0
   after=\${stat##*) }
@@ -47,7 +47,7 @@ export function startStopWatchdog(options: StopWatchdogOptions): void {
   }
   if (process.platform !== 'linux') return unwatched('it requires Linux')
   const message = `process ${process.pid} was stopped (SIGSTOP) for ${stoppedMs} ms and has been killed, so that its clients connect to the new leaders (stopped.process.kill.ms)`
-  const looks = Math.max(1, Math.round(stoppedMs / 1_000 / LOOK_SECONDS))
+  const looks = Math.max(1, Math.round(stoppedMs / 1_000 / POLL_INTERVAL_SECONDS))
   const parameters = [process.pid, looks, nodeId, message].map(String)
   const watchdog = spawn('bash', ['-c', script, 'gregor-watchdog', ...parameters], {
     stdio: ['pipe', 'ignore', 'inherit'],

@@ -6,7 +6,7 @@ import { workerFile, WorkerThread } from './worker-thread.ts'
 export type SurveyedNames = readonly (readonly [string, number, number, number])[]
 
 /** `heads`: the first bytes of all files, one after the other. */
-export interface SurveyAnswer {
+export interface SurveyReply {
   readonly folders: readonly (SurveyedNames | undefined)[]
   readonly heads: Uint8Array
 }
@@ -17,7 +17,7 @@ const IDLE_MS = 1000
 export class SurveyThreads implements FolderSurvey {
   readonly logsMin = 100
   readonly #entry: URL
-  readonly #threads = new Map<string, WorkerThread<readonly string[], SurveyAnswer>>()
+  readonly #threads = new Map<string, WorkerThread<readonly string[], SurveyReply>>()
 
   constructor(entry = workerFile(import.meta.url, 'survey-worker')) {
     this.#entry = entry
@@ -34,8 +34,8 @@ export class SurveyThreads implements FolderSurvey {
     await Promise.all(Array.from(this.#threads.values(), (thread) => thread.close()))
   }
 
-  #threadOf(dir: string): WorkerThread<readonly string[], SurveyAnswer> {
-    const thread = this.#threads.get(dir) ?? new WorkerThread<readonly string[], SurveyAnswer>(this.#entry, IDLE_MS)
+  #threadOf(dir: string): WorkerThread<readonly string[], SurveyReply> {
+    const thread = this.#threads.get(dir) ?? new WorkerThread<readonly string[], SurveyReply>(this.#entry, IDLE_MS)
     this.#threads.set(dir, thread)
     return thread
   }

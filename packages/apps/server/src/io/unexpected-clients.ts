@@ -54,7 +54,7 @@ export function warnOfUnexpectedClients({
 }
 
 /** A node that is refused tries again several times a second, until somebody has corrected its config. */
-const REFUSED_AGAIN_MS = 60_000
+const REJECTION_LOG_INTERVAL_MS = 60_000
 
 /** Logs who has not proved to be a node. */
 export function warnOfRefusedClients(options: {
@@ -62,7 +62,7 @@ export function warnOfRefusedClients(options: {
   readonly logger: Logger
   readonly clock: Clock
 }): (refused: RefusedClient) => void {
-  const log = new LogLimiter(options.logger, options.clock, { intervalMs: REFUSED_AGAIN_MS })
+  const log = new LogLimiter(options.logger, options.clock, { intervalMs: REJECTION_LOG_INTERVAL_MS })
   const here = placeOf(options.port)
   return ({ client, what }) => {
     const host = client.replace(/:\d+$/, '')

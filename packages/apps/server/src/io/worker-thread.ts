@@ -1,7 +1,7 @@
 import { type Transferable, Worker } from 'node:worker_threads'
 
 interface Call<Answer> {
-  readonly resolve: (answer: Answer) => void
+  readonly resolve: (response: Answer) => void
   readonly reject: (error: Error) => void
 }
 
@@ -43,7 +43,7 @@ export class WorkerThread<Task, Answer> {
   #open(): Worker {
     const worker = new Worker(this.#entry)
     let cause = new Error('the thread exited')
-    worker.on('message', (answer: Answer) => this.#finish(answer))
+    worker.on('message', (response: Answer) => this.#finish(response))
     worker.on('error', (error) => (cause = error))
     worker.on('exit', () => {
       if (this.#worker === worker) this.#lost(cause)
@@ -51,8 +51,8 @@ export class WorkerThread<Task, Answer> {
     return worker
   }
 
-  #finish(answer: Answer): void {
-    this.#calls.shift()!.resolve(answer)
+  #finish(response: Answer): void {
+    this.#calls.shift()!.resolve(response)
     if (this.#calls.length > 0) return
     // An idle thread does not keep the process alive.
     this.#worker?.unref()

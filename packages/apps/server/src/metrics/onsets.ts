@@ -1,7 +1,7 @@
 import type { PartitionOnset } from '@gregor/console-api'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 
-const isWhole = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
+const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
 
 /** When partitions lost replicas and brokers were fenced: the metadata has no times. Empty while all is well. */
 export class Onsets {
@@ -15,7 +15,7 @@ export class Onsets {
     nowMs: number
   ): void {
     for (const { before, after } of delta.partitions) {
-      if (!isWhole(after)) this.partitions.set(after, this.#onsetOf(before, after, nowMs))
+      if (!isIntact(after)) this.partitions.set(after, this.#onsetOf(before, after, nowMs))
     }
     for (const id of delta.brokers) {
       if (image.brokers.get(id)?.fenced !== true) this.fencedMs.delete(id)
@@ -24,7 +24,7 @@ export class Onsets {
   }
 
   #onsetOf(before: PartitionImage | undefined, after: PartitionImage, nowMs: number): PartitionOnset {
-    if (before === undefined || isWhole(before)) return { lackingMs: nowMs, worseMs: nowMs }
+    if (before === undefined || isIntact(before)) return { lackingMs: nowMs, worseMs: nowMs }
     const isWorse = after.isr.length < before.isr.length || (after.leader < 0 && before.leader >= 0)
     return { ...this.partitions.get(before), ...(isWorse && { worseMs: nowMs }) }
   }

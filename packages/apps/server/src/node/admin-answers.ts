@@ -1,4 +1,4 @@
-import type { HistoryAnswer } from './group-history.ts'
+import type { HistoryResponse } from './group-history.ts'
 import type { Readiness } from './node.ts'
 
 /** What the admin server answers. */
@@ -17,7 +17,7 @@ export interface AdminSources {
   /** Whether this node has caught up since it started or was fenced. */
   readonly caughtUp: () => Readiness
   /** The history of a consumer group; undefined while there is no coordinator. */
-  readonly groupHistory: (group: string) => Promise<HistoryAnswer> | undefined
+  readonly groupHistory: (group: string) => Promise<HistoryResponse> | undefined
   /** What the balancer does and would do; undefined unless this node is the active controller. */
   readonly balance: () => Promise<object> | undefined
 }

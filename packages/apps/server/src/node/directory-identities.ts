@@ -1,7 +1,12 @@
 import { asError, ShortageRetry } from '@gregor/base'
 import { isDiskFailure, type LogManager } from '@gregor/log'
 import type { NodeConfig } from '../config/node-config.ts'
-import { type FolderIdentity, readFolderIdentities, storageIdOf, writeFolderIdentity } from './meta-properties.ts'
+import {
+  type DirectoryIdentity,
+  readDirectoryIdentities,
+  storageIdOf,
+  writeDirectoryIdentity
+} from './meta-properties.ts'
 import type { Platform } from './platform.ts'
 
 /** How long a write may wait for free space or file descriptors before the process exits. */
@@ -17,7 +22,7 @@ export async function readIdentities(
   config: NodeConfig,
   platform: Platform
 ): Promise<{
-  readonly identities: FolderIdentity[]
+  readonly identities: DirectoryIdentity[]
   readonly unreadable: ReadonlyMap<string, Error>
 }> {
   const { nodeId, logDirs, metadataDir } = config
@@ -27,7 +32,7 @@ export async function readIdentities(
     unreadable.set(folder, error)
   }
   const folders = [...new Set([...logDirs, metadataDir])]
-  return { identities: await readFolderIdentities({ ...platform, folders, nodeId, leaveOut }), unreadable }
+  return { identities: await readDirectoryIdentities({ ...platform, folders, nodeId, leaveOut }), unreadable }
 }
 
 /** Keeps meta.properties up to date in every online directory of a running node. */
@@ -36,11 +41,11 @@ export class DirectoryIdentities {
   readonly #platform: Platform
   readonly #logs: LogManager
   readonly #retry: ShortageRetry
-  #identities: readonly FolderIdentity[]
+  #identities: readonly DirectoryIdentity[]
   #lastWrite: Promise<void> = Promise.resolve()
 
   constructor(
-    identities: readonly FolderIdentity[],
+    identities: readonly DirectoryIdentity[],
     { config, platform, logs }: { config: NodeConfig; platform: Platform; logs: LogManager }
   ) {
     this.#config = config
@@ -66,7 +71,7 @@ export class DirectoryIdentities {
   }
 
   /** Updates every directory. Updates run one after another, because they replace the same files. */
-  update(changes: Partial<Pick<FolderIdentity, 'clusterId' | 'quorumMember'>>): Promise<void> {
+  update(changes: Partial<Pick<DirectoryIdentity, 'clusterId' | 'quorumMember'>>): Promise<void> {
     const identities = this.#identities.map((identity) => ({ ...identity, ...changes }))
     this.#identities = identities
     this.#lastWrite = this.#lastWrite.then(async () => {
@@ -76,22 +81,22 @@ export class DirectoryIdentities {
   }
 
   /** Gives the metadata log a new directory id. The storage id, by which the controller knows the broker's disks, is kept. */
-  replaceDirectoryId(directoryId: FolderIdentity['directoryId']): Promise<void> {
+  replaceDirectoryId(directoryId: DirectoryIdentity['directoryId']): Promise<void> {
     this.#setInMetadataDir({ directoryId, storageId: this.storageId })
     return this.update({})
   }
 
-  #setInMetadataDir(changes: Partial<FolderIdentity>): void {
+  #setInMetadataDir(changes: Partial<DirectoryIdentity>): void {
     this.#identities = this.#identities.map((identity) =>
       identity.folder === this.#config.metadataDir ? { ...identity, ...changes } : identity
     )
   }
 
-  async #write(identity: FolderIdentity): Promise<void> {
+  async #write(identity: DirectoryIdentity): Promise<void> {
     const { folder } = identity
     if (this.#logs.offlineDirs.includes(folder)) return
     this.#retry.waitUpTo(WRITE_TIMEOUT_MS)
-    const write = (): Promise<void> => writeFolderIdentity(identity, this.#platform.fileSystem)
+    const write = (): Promise<void> => writeDirectoryIdentity(identity, this.#platform.fileSystem)
     await this.#retry.run(folder, write).catch((cause: unknown) => {
       const error = asError(cause)
       throwIfFatal(this.#config, folder, error)

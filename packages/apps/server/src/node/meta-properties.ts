@@ -4,7 +4,7 @@ import { asError, type FileSystem, type Logger, type Random, randomUuid } from '
 import { parseProperties } from '@gregor/config'
 
 /** The content of `meta.properties` in a data folder: Kafka's file with additional keys. */
-export interface FolderIdentity {
+export interface DirectoryIdentity {
   readonly folder: string
   readonly nodeId: number
   /** Undefined until the cluster exists. */
@@ -22,8 +22,8 @@ export interface FolderIdentity {
 }
 
 /** The folders belong to another node, or to different clusters. */
-class FolderIdentityError extends Error {
-  override readonly name = 'FolderIdentityError'
+class DirectoryIdentityError extends Error {
+  override readonly name = 'DirectoryIdentityError'
 }
 
 const fileName = 'meta.properties'
@@ -33,7 +33,7 @@ const copyName = `${fileName}.copy`
 const checksumKey = 'gregor.checksum'
 
 /** Reads the identities of all log dirs, creates those of new folders, and checks that they belong to this node. */
-export async function readFolderIdentities(options: {
+export async function readDirectoryIdentities(options: {
   readonly folders: readonly string[]
   readonly nodeId: number
   readonly fileSystem: FileSystem
@@ -41,20 +41,20 @@ export async function readFolderIdentities(options: {
   readonly logger: Logger
   /** Called for a folder that cannot be read, which is left out. Throws when the node needs the folder. */
   readonly leaveOut: (folder: string, error: Error) => void
-}): Promise<FolderIdentity[]> {
+}): Promise<DirectoryIdentity[]> {
   const { folders, nodeId, random, leaveOut } = options
-  const identities: FolderIdentity[] = []
+  const identities: DirectoryIdentity[] = []
   for (const folder of folders) {
-    let found: FolderIdentity | undefined
+    let found: DirectoryIdentity | undefined
     try {
       found = await readIdentity(folder, options)
     } catch (error) {
-      if (error instanceof FolderIdentityError) throw error
+      if (error instanceof DirectoryIdentityError) throw error
       leaveOut(folder, asError(error))
       continue
     }
     if (found !== undefined && found.nodeId !== nodeId) {
-      throw new FolderIdentityError(
+      throw new DirectoryIdentityError(
         `the directory belongs to node ${found.nodeId} according to ${join(folder, fileName)}, but node.id is ${nodeId}: correct log.dirs or node.id`
       )
     }
@@ -71,7 +71,7 @@ export async function readFolderIdentities(options: {
   }
   const clusters = new Set(identities.flatMap(({ clusterId }) => clusterId ?? []))
   if (clusters.size > 1) {
-    throw new FolderIdentityError(
+    throw new DirectoryIdentityError(
       `the directories in log.dirs belong to different clusters (${[...clusters].join(', ')}): correct log.dirs`
     )
   }
@@ -83,7 +83,7 @@ export async function readFolderIdentities(options: {
  * The controller would take a broker with another storage id for one that has lost all its data.
  */
 export function storageIdOf(
-  identities: readonly FolderIdentity[],
+  identities: readonly DirectoryIdentity[],
   folders: { readonly logDirs: readonly string[]; readonly metadataDir: string }
 ): string {
   const first = identities.find(({ folder }) => folder === folders.logDirs[0])
@@ -93,7 +93,7 @@ export function storageIdOf(
 }
 
 /** Writes an identity durably, unless the file has it already. */
-export async function writeFolderIdentity(identity: FolderIdentity, fileSystem: FileSystem): Promise<void> {
+export async function writeDirectoryIdentity(identity: DirectoryIdentity, fileSystem: FileSystem): Promise<void> {
   const { folder, nodeId, clusterId, directoryId, quorumMember, storageId } = identity
   const lines = [
     'version=1',
@@ -119,21 +119,21 @@ function sealed(text: string): string {
 }
 
 /** A file without a checksum is from Kafka, from an earlier version, or was edited by a person. */
-function isWhole(text: string): boolean {
+function isIntact(text: string): boolean {
   if (!text.includes(`${checksumKey}=`)) return text.includes('directory.id=')
   return text === sealed(text.slice(text.indexOf('\n') + 1))
 }
 
 /** The content of the file, or of its copy when the file is damaged. */
-async function readWhole(
+async function readIntact(
   folder: string,
   { fileSystem, logger }: { readonly fileSystem: FileSystem; readonly logger: Logger }
 ): Promise<string | undefined> {
   const path = join(folder, fileName)
   const text = await readText(path, fileSystem)
-  if (text === undefined || isWhole(text)) return text
+  if (text === undefined || isIntact(text)) return text
   const copy = await readText(join(folder, copyName), fileSystem)
-  if (copy === undefined || !isWhole(copy)) return text
+  if (copy === undefined || !isIntact(copy)) return text
   logger.warn(
     { path },
     `the checksum of ${fileName} is wrong, so the backup copy is used. To edit the file by hand, remove the ${checksumKey} line`
@@ -144,18 +144,18 @@ async function readWhole(
 async function readIdentity(
   folder: string,
   platform: { readonly fileSystem: FileSystem; readonly logger: Logger }
-): Promise<FolderIdentity | undefined> {
+): Promise<DirectoryIdentity | undefined> {
   const path = join(folder, fileName)
-  const text = await readWhole(folder, platform)
+  const text = await readIntact(folder, platform)
   if (text === undefined) return undefined
   const values = new Map(parseProperties(text).map(({ key, value }) => [key, value]))
   const nodeId = Number(values.get('node.id') ?? values.get('broker.id') ?? Number.NaN)
   const directoryId = values.get('directory.id')
   if (!Number.isInteger(nodeId)) {
-    throw new FolderIdentityError(`${path} has no node.id: restore the file, or remove the directory if it is empty`)
+    throw new DirectoryIdentityError(`${path} has no node.id: restore the file, or remove the directory if it is empty`)
   }
   if (directoryId === undefined) {
-    throw new FolderIdentityError(
+    throw new DirectoryIdentityError(
       `${path} has no directory.id: restore the file, or remove the directory if it is empty`
     )
   }

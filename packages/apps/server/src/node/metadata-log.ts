@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { randomUuid } from '@gregor/base'
 import { type RaftStorage, RaftStorageError, type StoredRaft } from '@gregor/controller'
 import type { NodeConfig } from '../config/node-config.ts'
-import type { FolderIdentity } from './meta-properties.ts'
+import type { DirectoryIdentity } from './meta-properties.ts'
 import type { Platform } from './platform.ts'
 
 /** The metadata log as found at the start. */
@@ -23,7 +23,7 @@ export interface MetadataLog {
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,
   { createRaftStorage, random }: Platform,
-  identities: readonly FolderIdentity[]
+  identities: readonly DirectoryIdentity[]
 ): Promise<MetadataLog> {
   const { directoryId, sealed } = identities.find(({ folder }) => folder === metadataDir)!
   const storage = createRaftStorage({

@@ -1,7 +1,7 @@
 import { type Logger, NO_BROKER } from '@gregor/base'
 import { coordinatorPartition } from '@gregor/kafka-api'
 import { openCheck } from '@gregor/migrate/io/first-start-check'
-import type { TakenOverNode } from '@gregor/migrate/io/start'
+import type { MigratedNode } from '@gregor/migrate/io/start'
 import type { NodeConfig } from '../config/node-config.ts'
 import type { RunningNode } from './node.ts'
 
@@ -9,13 +9,13 @@ const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
   /** For the node, in place of the original. */
-  readonly takenOver: TakenOverNode
+  readonly takenOver: MigratedNode
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
 /** Connects a node that comes from Apache Kafka to the check that the cluster serves what Kafka's files hold. */
 export async function openMigrationCheck(
-  { run, metadata }: TakenOverNode,
+  { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
 ): Promise<MigrationCheck> {
   const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })

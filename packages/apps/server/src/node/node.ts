@@ -9,11 +9,11 @@ import { cleanerSettings } from './cleaner-settings.ts'
 import { composeNode, type NodeParts, type NodeResources } from './compose.ts'
 import type { Coordinators } from './coordinators.ts'
 import { DirectoryIdentities, readIdentities } from './directory-identities.ts'
-import { foundingCredentials } from './founding-credentials.ts'
+import { bootstrapCredentials } from './bootstrap-credentials.ts'
 import type { LazyHttp } from './lazy-http.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { logDirSettings } from './log-dir-settings.ts'
-import type { FolderIdentity } from './meta-properties.ts'
+import type { DirectoryIdentity } from './meta-properties.ts'
 import { openMetadataLog } from './metadata-log.ts'
 import { missingBucketError } from './missing-bucket.ts'
 import { type DescriptorPlan, descriptorUses, descriptorWarning, planDescriptors } from './plan-descriptors.ts'
@@ -116,10 +116,10 @@ export async function runNode(options: RunningNodeOptions): Promise<RunningNode>
 /** Returns the credentials of the users that the config defines for a new cluster. */
 async function readFirstUsers(
   { config, platform }: RunningNodeOptions,
-  identities: readonly FolderIdentity[]
+  identities: readonly DirectoryIdentity[]
 ): Promise<readonly MetadataRecord[]> {
   if (identities.every(({ clusterId }) => clusterId === undefined)) {
-    return foundingCredentials(config.sasl.foundingUsers, platform.random)
+    return bootstrapCredentials(config.sasl.bootstrapUsers, platform.random)
   }
   if (config.values['gregor.bootstrap.scram'] !== undefined) {
     platform.logger.info(

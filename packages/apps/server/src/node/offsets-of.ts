@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import type { BrokerRequests } from './broker-requests.ts'
 
-export interface OffsetsQuestion {
+export interface OffsetsQuery {
   readonly version: number
   readonly timestamp: number
   readonly isolationLevel: number
@@ -15,7 +15,7 @@ const DEADLINE_MS = 5_000
 export async function offsetsOf(
   brokers: BrokerRequests,
   broker: number,
-  { version, timestamp, isolationLevel, partitions }: OffsetsQuestion
+  { version, timestamp, isolationLevel, partitions }: OffsetsQuery
 ): Promise<(number | undefined)[]> {
   // The request may have each partition only once, and several groups may read it.
   const wanted = new Map<string, Set<number>>()

@@ -2,7 +2,7 @@ import { type LoggerTree, ShortageRetry } from '@gregor/base'
 import { createKafkaListener, LogLimiter } from '@gregor/kafka-api'
 import { createLevelRaftStorage } from '@gregor/controller'
 import { claimFolders, type FolderLocks, nodeFileSystem, nodeFolderLocks } from '@gregor/log'
-import { openTakenOver, refuseKafkaFolder } from '@gregor/migrate/io/start'
+import { openMigrated, rejectKafkaDirectory } from '@gregor/migrate/io/start'
 import { prepareZstd } from '@gregor/protocol'
 import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
 import { watchCertificates } from '@gregor/tls'
@@ -68,7 +68,7 @@ export interface GregorNodeOptions {
 export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
   const { config, loggers } = options
   avoidNodeAbort()
-  refuseKafkaFolder(config)
+  rejectKafkaDirectory(config)
   const folders = await claimFolders({
     folders: config.logDirs,
     metadataFolder: config.metadataDir,
@@ -77,7 +77,7 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
     logger: loggers.root
   })
   try {
-    const node = await startOnFolders(options, folders.locks)
+    const node = await startOnDirectories(options, folders.locks)
     return {
       ...node,
       stop: async () => {
@@ -91,12 +91,12 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
   }
 }
 
-async function startOnFolders(
+async function startOnDirectories(
   { config, loggers, lostLogLines, onFailure, ownsProcess, askHost }: GregorNodeOptions,
   locks: FolderLocks
 ): Promise<GregorNode> {
   const logger = loggers.root
-  const takenOver = await openTakenOver(config, logger)
+  const takenOver = await openMigrated(config, logger)
   const migration =
     takenOver && (await (await import('./migration-check.ts')).openMigrationCheck(takenOver, { config, logger }))
   await prepareZstd()

@@ -1,5 +1,5 @@
 /** Buffers are counted after each so many bytes that were read. */
-const LOOK_BYTES = 4 * 1024 * 1024
+const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
 
 /** Young garbage is collected when buffers have grown by so much. */
 const GROWTH_BYTES = 8 * 1024 * 1024
@@ -21,7 +21,7 @@ export class YoungPacer {
   /** Whether to collect young garbage, now that so many bytes more are read. */
   isDue(readBytes: number): boolean {
     this.#readBytes += readBytes
-    if (this.#readBytes < LOOK_BYTES) return false
+    if (this.#readBytes < CHECK_INTERVAL_BYTES) return false
     this.#readBytes = 0
     const bytes = this.#bufferBytes()
     const isDue = bytes - this.#leastBytes >= GROWTH_BYTES

@@ -57,7 +57,10 @@ test.each([
   ['a test cluster', ['-e', "require('./dist/testing.cjs').createCluster({ brokers: -1 })"]],
   [
     'the simulator',
-    ['-e', "import('./packages/testing/simulator/dist/io/turn.js').then(({ inCallback }) => inCallback(() => {}))"]
+    [
+      '-e',
+      "import('./packages/testing/simulator/dist/io/microtasks.js').then(({ inCallback }) => inCallback(() => {}))"
+    ]
   ]
 ])('%s turns fast API calls off on Node 26', (_, args) => {
   expect(runOn('26.15.1', args).status).toBe(42)

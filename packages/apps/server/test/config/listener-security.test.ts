@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { parseBrokerConfig } from '@gregor/config'
-import { listenerTlsValues, refuseForeignClasses, securityWarnings } from '../../src/config/listener-security.ts'
+import { listenerTlsValues, rejectUnsupportedClasses, securityWarnings } from '../../src/config/listener-security.ts'
 
 const config = (settings: Readonly<Record<string, string>>) =>
   parseBrokerConfig(new Map(Object.entries(settings))).config
@@ -27,7 +27,7 @@ test('a secured listener does not start without a class that it asks for', () =>
   const refused = (securityProtocol: 'SSL' | 'PLAINTEXT'): string[] => {
     const keys: string[] = []
     const listeners = [{ name: 'OUTSIDE', securityProtocol }]
-    refuseForeignClasses({ config: given, listeners, refuse: (key) => keys.push(key) })
+    rejectUnsupportedClasses({ config: given, listeners, refuse: (key) => keys.push(key) })
     return keys.toSorted()
   }
   expect(refused('SSL')).toEqual(['listener.name.outside.principal.builder.class', 'ssl.engine.factory.class'])

@@ -69,9 +69,9 @@ describe('node config', () => {
     ['a blank after the comma', '/a, /b', ['/a', '/b']],
     ['a slash at the end', '/a/', ['/a']],
     ['a relative folder', 'd/data,~/x', [resolve('d/data'), resolve('~/x')]]
-  ])('log.dirs: %s', (_, value, folders) => {
+  ])('log.dirs: %s', (_, value, directories) => {
     const text = combined.replace('/data/a,/data/b', value)
-    expect(readNodeConfig('f', text)).toMatchObject({ logDirs: folders, metadataDir: folders[0] })
+    expect(readNodeConfig('f', text)).toMatchObject({ logDirs: directories, metadataDir: directories[0] })
   })
 
   test.each([

@@ -45,7 +45,7 @@ describe('the login of clients', () => {
       },
       { name: 'SCRAM-SHA-256', lifetimeMs: 60_000, accounts: new Map(), own: undefined }
     ])
-    expect(sasl.foundingUsers).toEqual([])
+    expect(sasl.bootstrapUsers).toEqual([])
   })
 
   test.each([
@@ -166,13 +166,13 @@ describe('OAUTHBEARER', () => {
 })
 
 test('gregor.bootstrap.scram: the first users, with those by which brokers of Kafka log in', () => {
-  const { foundingUsers } = read(
+  const { bootstrapUsers } = read(
     'sasl.enabled.mechanisms=SCRAM-SHA-512',
     `listener.name.external.scram-sha-512.sasl.jaas.config=${scram} required username="broker" password="x";`,
     'gregor.bootstrap.scram=SCRAM-SHA-512=[name=admin,password="a,]b"], SCRAM-SHA-256=[name=eve,iterations=8192,salt=c2FsdA==,saltedpassword=cHc=]'
   ).sasl
   const of = (user: string, secret: object) => ({ user, mechanism: 'SCRAM-SHA-512', iterations: 4096, secret })
-  expect(foundingUsers).toEqual([
+  expect(bootstrapUsers).toEqual([
     of('broker', { password: 'x' }),
     of('admin', { password: 'a,]b' }),
     {

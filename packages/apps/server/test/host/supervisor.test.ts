@@ -72,10 +72,10 @@ async function started(...ids: readonly number[]): Promise<void> {
 
 test('a broker that ends starts again alone, after a pause that grows', async () => {
   await started(1, 2)
-  for (const pauseMs of [1000, 2000]) {
+  for (const backoffMs of [1000, 2000]) {
     processes.get(2)!.end({ code: null, signal: 'SIGKILL' })
     expect(await seen()).toEqual([])
-    time.advance(pauseMs - 1)
+    time.advance(backoffMs - 1)
     expect(await seen()).toEqual([])
     time.advance(1)
     expect(await seen()).toEqual(['2 starts'])
@@ -85,10 +85,10 @@ test('a broker that ends starts again alone, after a pause that grows', async ()
 test('a process that does not answer holds up the page of the host for less than a scrape may take', async () => {
   await started(1, 2)
   processes.get(2)!.ask = () => new Promise(() => {})
-  const answers = Promise.all(supervisor.brokers.map((broker) => broker.ask('/metrics')))
+  const responses = Promise.all(supervisor.brokers.map((broker) => broker.ask('/metrics')))
   await seen()
   time.advance(9_000)
-  expect(await answers).toMatchObject([{ status: 200 }, { status: 503 }])
+  expect(await responses).toMatchObject([{ status: 200 }, { status: 503 }])
   expect(time.timerCount).toBe(0)
 })
 

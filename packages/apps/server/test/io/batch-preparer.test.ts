@@ -64,8 +64,8 @@ describe('a thread beside the event loop', () => {
   })
 
   test('that cannot start for want of file descriptors is started again, and its batches wait', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
-    const [entry, mark] = [join(folder, 'worker.mjs'), join(folder, 'started')]
+    const directory = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
+    const [entry, mark] = [join(directory, 'worker.mjs'), join(directory, 'started')]
     const worker = new URL('../../dist/io/batch-worker.js', import.meta.url).href
     await writeFile(
       entry,
@@ -80,7 +80,7 @@ describe('a thread beside the event loop', () => {
     const prepared = await Promise.all([1, 2, 3].map(() => late.prepare(batchOf('a', 1000), gzip, unpackedBytesMax)))
     expect(prepared.map(({ ok }) => ok)).toEqual([true, true, true])
     await late.close()
-    await rm(folder, { recursive: true })
+    await rm(directory, { recursive: true })
   })
 
   test('takes no more at a time than its window, and a larger batch alone', async () => {

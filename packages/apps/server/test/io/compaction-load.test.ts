@@ -11,12 +11,12 @@ import { CompactionThread } from '../../src/io/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../../src/io/node-ports.ts'
 import { topicSettings } from '../../src/node/topic-settings.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'gregor-compaction-'))
+const directory = mkdtempSync(join(tmpdir(), 'gregor-compaction-'))
 /** Threads run compiled code only. */
 const thread = new CompactionThread(new URL('../../dist/io/compaction-worker.js', import.meta.url))
 afterAll(async () => {
   await thread.close()
-  rmSync(folder, { recursive: true })
+  rmSync(directory, { recursive: true })
 })
 
 const KEYS = 100_000
@@ -40,7 +40,7 @@ onLinux(
   async () => {
     const logs = await openLogManager({
       ...defaultBrokerConfig,
-      folders: [folder],
+      folders: [directory],
       fileSystem: nodeFileSystem,
       locks: noFolderLocks,
       clock: nodeClock,

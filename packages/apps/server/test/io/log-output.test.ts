@@ -6,16 +6,16 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { openLogOutput } from '../../src/io/log-output.ts'
 
-let folder: string
+let directory: string
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-output-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-output-'))
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
+afterEach(() => rm(directory, { recursive: true, force: true }))
 
 const line = `${'x'.repeat(999)}\n`
 
 test('a file has each line at once', async () => {
-  const path = join(folder, 'log')
+  const path = join(directory, 'log')
   const output = openLogOutput(openSync(path, 'w'))
   output.write('one\n')
   output.write('zwei €\n')
@@ -32,7 +32,7 @@ test('on a full disk lines are lost, and counted', async () => {
 })
 
 test('a pipe that nobody reads holds nobody up, and what is in it stays whole', async () => {
-  const path = join(folder, 'pipe')
+  const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
   const output = openLogOutput(openSync(path, 'w'))
@@ -48,7 +48,7 @@ test('a pipe that nobody reads holds nobody up, and what is in it stays whole', 
 })
 
 test('a reader that is gone does not end the process', async () => {
-  const path = join(folder, 'pipe')
+  const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
   const output = openLogOutput(openSync(path, 'w'))

@@ -15,10 +15,10 @@ afterEach(async () => {
 test('a thread finds what the file system tells of each file, and leaves out what it cannot read', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   const folders = Array.from({ length: 60 }, (_, index) => join(dir, `t-${index}`))
-  for (const [index, folder] of folders.entries()) {
-    await mkdir(folder)
-    await writeFile(join(folder, 'b'), `content ${index}`)
-    await writeFile(join(folder, 'a'), Buffer.alloc(index * 100, index))
+  for (const [index, directory] of folders.entries()) {
+    await mkdir(directory)
+    await writeFile(join(directory, 'b'), `content ${index}`)
+    await writeFile(join(directory, 'a'), Buffer.alloc(index * 100, index))
   }
   await mkdir(join(dir, 'nested-0', 'folder'), { recursive: true })
   const asked = [join(dir, 'gone-0'), ...folders, join(dir, 'nested-0'), folders[1]!]

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { type MemoryFileSystem, memoryFileSystem } from '@gregor/log'
 import { nodeRandom } from '../../src/io/node-ports.ts'
-import { readFolderIdentities, writeFolderIdentity } from '../../src/node/meta-properties.ts'
+import { readDirectoryIdentities, writeDirectoryIdentity } from '../../src/node/meta-properties.ts'
 
 let fileSystem: MemoryFileSystem
 beforeEach(async () => {
@@ -14,7 +14,7 @@ const leaveOut = (_folder: string, error: Error): void => {
   throw error
 }
 const read = (nodeId = 1) =>
-  readFolderIdentities({
+  readDirectoryIdentities({
     folders: ['/a', '/b'],
     nodeId,
     fileSystem,
@@ -33,7 +33,7 @@ describe('meta.properties', () => {
   test('what was written is read back', async () => {
     const [first] = await read()
     const written = { ...first!, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', quorumMember: true }
-    await writeFolderIdentity(written, fileSystem)
+    await writeDirectoryIdentity(written, fileSystem)
     expect((await read())[0]).toEqual(written)
   })
 
@@ -55,7 +55,7 @@ describe('meta.properties', () => {
   test('a flipped bit in any byte, and any end that is missing, leaves the identity as it was', async () => {
     const [first] = await read()
     const written = { ...first!, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', quorumMember: true, storageId: 'x' }
-    await writeFolderIdentity(written, fileSystem)
+    await writeDirectoryIdentity(written, fileSystem)
     const names = ['meta.properties', 'meta.properties.copy']
     for (const path of names.map((name) => `/a/${name}`)) {
       const content = await fileSystem.readFile(path)
@@ -69,14 +69,14 @@ describe('meta.properties', () => {
         await fileSystem.replaceFile(path, content.subarray(0, length))
         expect((await read())[0]).toEqual(written)
       }
-      await writeFolderIdentity(written, fileSystem)
+      await writeDirectoryIdentity(written, fileSystem)
       expect(await fileSystem.readFile(path)).toEqual(content)
     }
   })
 
   test('a person may change the file when the line with the checksum goes', async () => {
     const [first] = await read()
-    await writeFolderIdentity(first!, fileSystem)
+    await writeDirectoryIdentity(first!, fileSystem)
     const text = (await fileSystem.readFile('/a/meta.properties')).toString()
     const changed = text.replace(/directory\.id=.*/, 'directory.id=gjFzAZ0kTMqyHCXlSIkKXg')
     await fileSystem.replaceFile('/a/meta.properties', changed)
@@ -87,11 +87,11 @@ describe('meta.properties', () => {
 
   test('a folder of another node, or folders of two clusters, are refused with what to correct', async () => {
     const [first, second] = await read()
-    await writeFolderIdentity({ ...first!, clusterId: 'one' }, fileSystem)
+    await writeDirectoryIdentity({ ...first!, clusterId: 'one' }, fileSystem)
     await expect(read(2)).rejects.toThrow(
       'the directory belongs to node 1 according to /a/meta.properties, but node.id is 2: correct log.dirs or node.id'
     )
-    await writeFolderIdentity({ ...second!, clusterId: 'two' }, fileSystem)
+    await writeDirectoryIdentity({ ...second!, clusterId: 'two' }, fileSystem)
     await expect(read()).rejects.toThrow('belong to different clusters (one, two)')
   })
 })

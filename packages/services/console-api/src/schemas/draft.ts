@@ -1,5 +1,5 @@
 import { HttpError, type HttpRequest } from '@gregor/http'
-import { lackedRight, registryOf } from '@gregor/registry'
+import { missingPermission, registryOf } from '@gregor/registry'
 import { schemaTypes } from '@gregor/schemas'
 import { Fields } from '../fields.ts'
 import type { SchemaText, SchemaTrial, SubjectVersion } from './answers.ts'
@@ -36,7 +36,7 @@ export async function tryDraft(request: HttpRequest): Promise<SchemaTrial> {
   const registry = new RegistryClient(request)
   const about = {
     level: await registry.levelInForce(draft.subject),
-    denied: lackedRight(request.caller, 'register', draft.subject)
+    denied: missingPermission(request.caller, 'register', draft.subject)
   }
   try {
     return { ...about, ...(await outcomeOf(request, draft)) }

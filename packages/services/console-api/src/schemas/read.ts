@@ -1,5 +1,5 @@
 import { type HttpRequest, rights } from '@gregor/http'
-import { lackedRight, registryOf } from '@gregor/registry'
+import { missingPermission, registryOf } from '@gregor/registry'
 import type { SchemaText, SchemaVersionAnswer, SubjectAnswer, SubjectsAnswer, SubjectVersion } from './answers.ts'
 import { indented } from './indented.ts'
 import { RegistryClient, url } from './registry-client.ts'
@@ -39,7 +39,7 @@ export async function describeSubject(request: HttpRequest, subject: string): Pr
     mode,
     topic: node.metadata.image.topicByName(topic)?.name ?? null,
     denied: Object.fromEntries(
-      (['register', 'delete', 'configure'] as const).map((act) => [act, lackedRight(caller, act, subject)])
+      (['register', 'delete', 'configure'] as const).map((act) => [act, missingPermission(caller, act, subject)])
     )
   }
 }

@@ -40,11 +40,11 @@ export function deleteVersion(
   }
   if (found.deleted) throw errors.versionDeleted(subject, answer)
   requireUnreferenced(state, [found], isLive)
-  return { entries: [{ ...found, deleted: true }, ...rivalsOf(state, found)].map(versionEntry), answer }
+  return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), answer }
 }
 
 /** Other schemas that were given the id of this one. They must stay behind it in the topic, or one would win after compaction. */
-function rivalsOf(state: RegistryState, version: Version): Version[] {
+function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
   return state.withId(contextOf(version.subject), version.id).filter(({ guid }) => guid !== version.guid)
 }

@@ -5,33 +5,33 @@ import { isLive, type Version, type VersionName } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf, defaultContext, globalScope, isSubject, qualified, scopesAround, splitSubject } from './subject.ts'
 
-export type ConfigInForce = Config & { readonly compatibilityLevel: CompatibilityLevel }
+export type EffectiveConfig = Config & { readonly compatibilityLevel: CompatibilityLevel }
 
 /** Each field comes from the nearest scope that sets it. */
-export function configInForce(state: RegistryState, scope: string): ConfigInForce {
-  return scopesAround(scope).reduceRight<ConfigInForce>((outer, name) => ({ ...outer, ...state.configs.get(name) }), {
+export function effectiveConfig(state: RegistryState, scope: string): EffectiveConfig {
+  return scopesAround(scope).reduceRight<EffectiveConfig>((outer, name) => ({ ...outer, ...state.configs.get(name) }), {
     compatibilityLevel: 'BACKWARD'
   })
 }
 
 /** What a scope sets itself, with the level in force: clients expect one in every answer. */
-export function ownConfig(state: RegistryState, scope: string): ConfigInForce | undefined {
+export function ownConfig(state: RegistryState, scope: string): EffectiveConfig | undefined {
   const own = state.configs.get(scope)
   if (own === undefined && scope !== globalScope) return undefined
-  return { ...own, compatibilityLevel: configInForce(state, scope).compatibilityLevel }
+  return { ...own, compatibilityLevel: effectiveConfig(state, scope).compatibilityLevel }
 }
 
-export function modeInForce(state: RegistryState, scope: string): Mode {
+export function effectiveMode(state: RegistryState, scope: string): Mode {
   const modes = scopesAround(scope).flatMap((name) => state.modes.get(name) ?? [])
   return modes.includes('READONLY_OVERRIDE') ? 'READONLY_OVERRIDE' : (modes[0] ?? 'READWRITE')
 }
 
 export function ownMode(state: RegistryState, scope: string): Mode | undefined {
-  return scope === globalScope ? modeInForce(state, scope) : state.modes.get(scope)
+  return scope === globalScope ? effectiveMode(state, scope) : state.modes.get(scope)
 }
 
 export function requireWritable(state: RegistryState, scope: string): void {
-  if (!modeInForce(state, scope).startsWith('READONLY')) return
+  if (!effectiveMode(state, scope).startsWith('READONLY')) return
   const what = scope === globalScope ? 'The registry' : `Subject ${scope}`
   throw errors.notPermitted(`${what} is in read-only mode. Set the mode to READWRITE first.`)
 }
@@ -65,14 +65,14 @@ export function existingVersion(
 }
 
 /** Where a lookup searches: a subject without a context stands for its name in all contexts, the default one first. */
-export function namesakes(state: RegistryState, subject: string): string[] {
+export function candidateSubjects(state: RegistryState, subject: string): string[] {
   return contextOf(subject) === defaultContext
     ? state.contexts().map((context) => qualified(subject, context))
     : [subject]
 }
 
 /** The first of the namesakes of a subject that has the version. */
-export function namesakeWith(
+export function candidateSubjectWith(
   state: RegistryState,
   subject: string,
   name: VersionName,
@@ -80,14 +80,14 @@ export function namesakeWith(
 ): string | undefined {
   const fits = (version: Version): boolean =>
     (deleted || isLive(version)) && (name === 'latest' || version.version === name)
-  return namesakes(state, subject).find((namesake) => state.versionsOf(namesake).some(fits))
+  return candidateSubjects(state, subject).find((namesake) => state.versionsOf(namesake).some(fits))
 }
 
 /** The versions that have an id or a GUID. Each context counts its own ids, so `hint` tells which one is meant. */
 export function versionsTagged(state: RegistryState, tag: SchemaTag, hint = globalScope): Version[] {
   if ('guid' in tag) return state.withGuid(tag.guid.toLowerCase())
   const { name } = splitSubject(hint)
-  const found = namesakes(state, hint).map((subject) => state.withId(contextOf(subject), tag.id))
+  const found = candidateSubjects(state, hint).map((subject) => state.withId(contextOf(subject), tag.id))
   const ofSubject = found.find((versions) => versions.some(({ subject }) => splitSubject(subject).name === name))
   return ofSubject ?? found.find((versions) => versions.length > 0) ?? []
 }

@@ -11,7 +11,7 @@ import {
 import type { Decision } from './decision.ts'
 import { errors } from './errors.ts'
 import { INT32_MAX } from './fields.ts'
-import { configInForce, modeInForce, requireWritable } from './queries.ts'
+import { effectiveConfig, effectiveMode, requireWritable } from './queries.ts'
 import { type Entry, versionEntry } from './records.ts'
 import { type Placed, referencesText, targetOf } from './references.ts'
 import { type Draft, guidOf, isLive, type Version } from './schema.ts'
@@ -24,7 +24,7 @@ export type Proposal = Draft & Placed
 
 export function checkMode(state: RegistryState, { subject, id }: Proposal): void {
   requireWritable(state, subject)
-  const mode = modeInForce(state, subject)
+  const mode = effectiveMode(state, subject)
   if (isImport(mode) && id === undefined) {
     throw errors.notPermitted(`Subject ${subject} is in mode ${mode}. Send an id, or set the mode to READWRITE.`)
   }
@@ -55,7 +55,7 @@ export function contractFor(state: RegistryState, proposal: Proposal): Contract 
 }
 
 export function configured(state: RegistryState, subject: string, own: Contract): Contract {
-  const config = configInForce(state, subject)
+  const config = effectiveConfig(state, subject)
   const defaults = { metadata: config.defaultMetadata, ruleSet: config.defaultRuleSet }
   const overrides = { metadata: config.overrideMetadata, ruleSet: config.overrideRuleSet }
   return mergeContracts(mergeContracts(defaults, own), overrides)
@@ -83,7 +83,7 @@ export function possibleMatches(
 }
 
 /** For each of `ids` that a new version can take, a version that has it. Their texts must mean the same too. */
-export function possibleTwins(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
+export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)
   return versions.filter((version) => referencesText(version) === references && isSameContract(version, proposal))
@@ -95,7 +95,7 @@ export function comparedVersions(
   proposal: Placed,
   among = state.versionsOf(proposal.subject)
 ): Version[] {
-  const { compatibilityLevel: level, compatibilityGroup: group } = configInForce(state, proposal.subject)
+  const { compatibilityLevel: level, compatibilityGroup: group } = effectiveConfig(state, proposal.subject)
   if (level === 'NONE') return []
   const isInGroup = (version: Version): boolean =>
     !group || propertiesOf(version)[group] === propertiesOf(proposal)[group]

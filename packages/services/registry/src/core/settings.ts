@@ -3,7 +3,7 @@ import { requireKnownRuleKeys, requireSmall } from './contract.ts'
 import type { Decision } from './decision.ts'
 import { purge } from './deleting.ts'
 import { errors } from './errors.ts'
-import { modeInForce, ownConfig, ownMode, requireWritable } from './queries.ts'
+import { effectiveMode, ownConfig, ownMode, requireWritable } from './queries.ts'
 import { isLive } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { globalScope, hasPrefix, isSubject } from './subject.ts'
@@ -39,7 +39,7 @@ export function setMode(
 ): Decision<null> {
   if (mode === 'FORWARD' && scope !== globalScope)
     throw errors.invalidMode('FORWARD can be set only for the whole registry.')
-  const beginsImport = mode === 'IMPORT' && modeInForce(state, scope) !== 'IMPORT' && !force
+  const beginsImport = mode === 'IMPORT' && effectiveMode(state, scope) !== 'IMPORT' && !force
   const inTheWay = beginsImport ? state.versionsIn(scope) : []
   if (inTheWay.some(isLive)) {
     throw errors.notPermitted(
@@ -55,7 +55,7 @@ export function deleteMode(
   { scope, recursive }: Scoped & { readonly recursive: boolean }
 ): Decision<Mode> {
   const isWide = recursive && !isSubject(scope)
-  const answer = isWide ? modeInForce(state, scope) : ownMode(state, scope)
+  const answer = isWide ? effectiveMode(state, scope) : ownMode(state, scope)
   if (answer === undefined) throw errors.noSubject(scope)
   const scopes = [...state.modes.keys()].filter((name) => (isWide ? hasPrefix(name, scope) : name === scope))
   return { entries: scopes.map((subject) => ({ type: 'MODE', subject })), answer }

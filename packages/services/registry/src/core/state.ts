@@ -3,7 +3,7 @@ import type { Config, Mode } from './config.ts'
 import { type Entry, keyOf, parseRecord, recordOf, salvageId, type StoreRecord } from './records.ts'
 import type { Version } from './schema.ts'
 import { contextOf, defaultContext, isSubject, qualified } from './subject.ts'
-import { type Place, placeText, VersionIndex } from './version-index.ts'
+import { type VersionKey, versionKeyText, VersionIndex } from './version-index.ts'
 
 export interface LoggedRecord extends StoreRecord {
   readonly offset: number
@@ -24,7 +24,7 @@ export class RegistryState {
   readonly #byId = new VersionIndex(({ subject, id }) => [idText(contextOf(subject), id)])
   readonly #byGuid = new VersionIndex(({ guid }) => [guid])
   readonly #byReference = new VersionIndex(({ subject: own, references }) =>
-    references.map(({ subject, version }) => placeText({ subject: qualified(subject, contextOf(own)), version }))
+    references.map(({ subject, version }) => versionKeyText({ subject: qualified(subject, contextOf(own)), version }))
   )
   readonly #configs = new Map<string, Config>()
   readonly #modes = new Map<string, Mode>()
@@ -88,7 +88,7 @@ export class RegistryState {
     return subjects.flatMap((subject) => this.versionsOf(subject))
   }
 
-  at(place: Place): Version | undefined {
+  at(place: VersionKey): Version | undefined {
     return this.#bySubject.find(place.subject, place)
   }
 
@@ -105,8 +105,8 @@ export class RegistryState {
     return this.#byGuid.all(guid)
   }
 
-  referrersOf(place: Place): Version[] {
-    return this.#byReference.all(placeText(place))
+  referrersOf(place: VersionKey): Version[] {
+    return this.#byReference.all(versionKeyText(place))
   }
 
   /** The records that store an entry. A removal needs a tombstone for each spelling of its key, or compaction would undo it. */

@@ -21,8 +21,8 @@ export class VersionIndex {
     return this.#groups.get(key)?.values().next().value
   }
 
-  find(key: string, place: Place): Version | undefined {
-    return this.#groups.get(key)?.get(placeText(place))
+  find(key: string, place: VersionKey): Version | undefined {
+    return this.#groups.get(key)?.get(versionKeyText(place))
   }
 
   /** Adds, changes or removes one version. */
@@ -34,17 +34,17 @@ export class VersionIndex {
     if (after === undefined) return
     for (const key of keys) {
       const group = this.#groups.get(key) ?? new Map<string, Version>()
-      this.#groups.set(key, group.set(placeText(after), after))
+      this.#groups.set(key, group.set(versionKeyText(after), after))
     }
   }
 
   #remove(key: string, version: Version): void {
     const group = this.#groups.get(key)
-    group?.delete(placeText(version))
+    group?.delete(versionKeyText(version))
     if (group?.size === 0) this.#groups.delete(key)
   }
 }
 
-export type Place = Pick<Version, 'subject' | 'version'>
+export type VersionKey = Pick<Version, 'subject' | 'version'>
 
-export const placeText = ({ subject, version }: Place): string => `${version} ${subject}`
+export const versionKeyText = ({ subject, version }: VersionKey): string => `${version} ${subject}`

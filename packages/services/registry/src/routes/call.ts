@@ -1,6 +1,6 @@
 import type { Caller, HttpRequest } from '@gregor/http'
-import { mayRead, requireRight } from '../access.ts'
-import type { AnswerOf, ChangeName, InputOf } from '../changes.ts'
+import { mayRead, requirePermission } from '../access.ts'
+import type { ResultOf, ChangeName, InputOf } from '../changes.ts'
 import { errors } from '../core/errors.ts'
 import { type Fields, INT32_MAX } from '../core/fields.ts'
 import { unaliased } from '../core/queries.ts'
@@ -63,14 +63,14 @@ export class Call {
     return this.registry.store.current()
   }
 
-  change<Name extends ChangeName>(name: Name, input: InputOf<Name>): Promise<AnswerOf<Name>> {
+  change<Name extends ChangeName>(name: Name, input: InputOf<Name>): Promise<ResultOf<Name>> {
     return this.registry.store.change(this.caller, name, input)
   }
 
   /** The subject that the path stands for, if the caller may read it. */
   readableSubject(state: RegistryState): string {
     const subject = unaliased(state, this.subject)
-    requireRight(this.caller, 'read', subject)
+    requirePermission(this.caller, 'read', subject)
     return subject
   }
 

@@ -1,6 +1,6 @@
 import { type Answer, content, errorBody, HttpError, type HttpRequest, noContent, type Route } from '@gregor/http'
 import { Call } from './call.ts'
-import { answerType, preferredType } from './media-types.ts'
+import { responseType, preferredType } from './media-types.ts'
 
 export interface Endpoint extends Omit<Route, 'handle'> {
   /** Gives the value to send as JSON. A string or a stream is sent as it is, and null is no content. */
@@ -21,7 +21,7 @@ export const needs = {
 /** `contextOf` gives the context that the path names. */
 export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
   const handle = async (request: HttpRequest): Promise<Answer> => {
-    const type = answerType(request.headers['accept'])
+    const type = responseType(request.headers['accept'])
     try {
       if (type === undefined) throw new HttpError(406, 'HTTP 406 Not Acceptable')
       return answerOf(type, await answer(new Call(request, contextOf?.(request))))

@@ -4,15 +4,15 @@ import { errors } from '../core/errors.ts'
 import { type Fields, isFields } from '../core/fields.ts'
 
 export const preferredType = 'application/vnd.schemaregistry.v1+json'
-const answerTypes = [preferredType, 'application/vnd.schemaregistry+json', 'application/json']
-const bodyTypes = new Set([...answerTypes, 'application/octet-stream', ''])
+const responseTypes = [preferredType, 'application/vnd.schemaregistry+json', 'application/json']
+const bodyTypes = new Set([...responseTypes, 'application/octet-stream', ''])
 
 /** Room for the largest schema with its quotes escaped. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024
 const DEPTH_MAX = 100
 
 /** The type that the client likes best. Undefined if it accepts none of ours. */
-export function answerType(accept = ''): string | undefined {
+export function responseType(accept = ''): string | undefined {
   if (accept.trim() === '') return preferredType
   const ranges = accept
     .toLowerCase()
@@ -27,7 +27,7 @@ export function answerType(accept = ''): string | undefined {
       ranges.find(({ name }) => name === 'application/*' || name.startsWith('*'))
     return range?.weight ?? 0
   }
-  return answerTypes.filter((type) => weightOf(type) > 0).sort((a, b) => weightOf(b) - weightOf(a))[0]
+  return responseTypes.filter((type) => weightOf(type) > 0).sort((a, b) => weightOf(b) - weightOf(a))[0]
 }
 
 export async function readBody(request: HttpRequest): Promise<Fields> {

@@ -6,7 +6,7 @@ import type { Fields } from '../core/fields.ts'
 import type { Version } from '../core/schema.ts'
 import { contextOf } from '../core/subject.ts'
 import type { ResolvedSchema } from '../registry.ts'
-import { schemaFields, schemaText, versionFields } from './answers.ts'
+import { schemaFields, schemaText, versionFields } from './responses.ts'
 import type { Call } from './call.ts'
 import { type Endpoint, needs } from './endpoint.ts'
 
@@ -30,7 +30,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/ids/{id}',
     doc: 'Returns the schema with this id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
     right: needs.read,
-    answer: (call) => schemaAnswer(call, idIn(call))
+    answer: (call) => schemaResponse(call, idIn(call))
   },
   {
     method: 'GET',
@@ -58,7 +58,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/guids/{guid}',
     doc: 'Returns the schema with this GUID. Takes `format`.',
     right: needs.read,
-    answer: (call) => schemaAnswer(call, guidIn(call))
+    answer: (call) => schemaResponse(call, guidIn(call))
   },
   {
     method: 'GET',
@@ -87,7 +87,7 @@ async function schemaOf(call: Call, tag: SchemaTag): Promise<ResolvedSchema> {
   return found
 }
 
-async function schemaAnswer(call: Call, tag: SchemaTag): Promise<Fields> {
+async function schemaResponse(call: Call, tag: SchemaTag): Promise<Fields> {
   const found = await schemaOf(call, tag)
   const maxId = call.flag('fetchMaxId') ? (await call.state()).highestIds.get(contextOf(found.subject)) : undefined
   const subjects = call.flag('includeSubjects') ? await subjectsOf(call, tag) : undefined

@@ -1,9 +1,9 @@
 import type { Method } from '@gregor/http'
-import { requireRight } from '../access.ts'
+import { requirePermission } from '../access.ts'
 import { readConfig, readMode } from '../core/config.ts'
 import { errors } from '../core/errors.ts'
 import type { Fields } from '../core/fields.ts'
-import { configInForce, modeInForce, ownConfig, ownMode } from '../core/queries.ts'
+import { effectiveConfig, effectiveMode, ownConfig, ownMode } from '../core/queries.ts'
 import { globalScope } from '../core/subject.ts'
 import type { Call } from './call.ts'
 import { type Endpoint, needs } from './endpoint.ts'
@@ -44,8 +44,8 @@ export const settingEndpoints = rows.flatMap(({ method, path, does, right, answe
 ])
 
 async function getConfig(call: Call, scope: string): Promise<Fields> {
-  requireRight(call.caller, 'read', scope)
-  const config = (call.flag('defaultToGlobal') ? configInForce : ownConfig)(await call.state(), scope)
+  requirePermission(call.caller, 'read', scope)
+  const config = (call.flag('defaultToGlobal') ? effectiveConfig : ownConfig)(await call.state(), scope)
   if (config === undefined) throw errors.noConfig(scope)
   return config
 }
@@ -69,8 +69,8 @@ function deleteConfig(call: Call, scope: string): Promise<Fields> {
 }
 
 async function getMode(call: Call, scope: string): Promise<Fields> {
-  requireRight(call.caller, 'read', scope)
-  const mode = (call.flag('defaultToGlobal') ? modeInForce : ownMode)(await call.state(), scope)
+  requirePermission(call.caller, 'read', scope)
+  const mode = (call.flag('defaultToGlobal') ? effectiveMode : ownMode)(await call.state(), scope)
   if (mode === undefined) throw errors.noMode(scope)
   return { mode }
 }

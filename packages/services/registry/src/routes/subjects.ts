@@ -5,7 +5,7 @@ import { existingVersions, unaliased } from '../core/queries.ts'
 import { idsOf } from '../core/references.ts'
 import { isLive } from '../core/schema.ts'
 import type { ResolvedSchema } from '../registry.ts'
-import { schemaText, versionAnswer } from './answers.ts'
+import { schemaText, versionResponse } from './responses.ts'
 import type { Call } from './call.ts'
 import { type Endpoint, needs } from './endpoint.ts'
 
@@ -58,7 +58,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/{subject}/versions/{version}',
     doc: 'Returns a version, which may be `latest`. Takes `deleted` and `format`.',
     right: needs.read,
-    answer: async (call) => versionAnswer(call, await namedVersion(call))
+    answer: async (call) => versionResponse(call, await namedVersion(call))
   },
   {
     method: 'DELETE',
@@ -118,12 +118,12 @@ async function register(call: Call): Promise<Fields> {
   })
   // A serializer must learn of rules that the schema has inherited, since it has to run them.
   const isWhole = call.takesAllFields || (found.metadata ?? found.ruleSet) !== undefined
-  return isWhole ? { ...(await versionAnswer(call, found)), subject: undefined } : { id: found.id }
+  return isWhole ? { ...(await versionResponse(call, found)), subject: undefined } : { id: found.id }
 }
 
 async function lookUp(call: Call): Promise<Fields> {
   const options = { normalize: call.flag('normalize'), deleted: call.flag('deleted') }
-  return versionAnswer(call, await call.registry.lookUp(call.caller, call.subject, await call.body(), options))
+  return versionResponse(call, await call.registry.lookUp(call.caller, call.subject, await call.body(), options))
 }
 
 async function latestWithMetadata(call: Call): Promise<Fields> {
@@ -134,5 +134,5 @@ async function latestWithMetadata(call: Call): Promise<Fields> {
     keys.every((key, index) => propertiesOf(version)[key] === (values[index] ?? ''))
   )
   if (found === undefined) throw errors.noSchema()
-  return versionAnswer(call, await call.registry.version(call.caller, call.subject, found.version, { deleted }))
+  return versionResponse(call, await call.registry.version(call.caller, call.subject, found.version, { deleted }))
 }

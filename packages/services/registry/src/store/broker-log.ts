@@ -25,7 +25,7 @@ const LIST_OFFSETS_VERSION = 7
 /** The first version of Produce and of Fetch that names topics by their ids. */
 const TOPIC_IDS_VERSION = 13
 const asConsumer = { replicaId: -1, isolationLevel: 1 }
-const ANSWER_MS = 3000
+const RESPONSE_TIMEOUT_MS = 3000
 const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
@@ -72,13 +72,13 @@ export class BrokerLog implements SchemasLog {
     const { responses } = await this.#ask(term, FetchApi, {
       version: TOPIC_IDS_VERSION,
       request,
-      deadlineMs: maxWaitMs + ANSWER_MS
+      deadlineMs: maxWaitMs + RESPONSE_TIMEOUT_MS
     })
-    const answer = responses[0]?.partitions[0]
-    if (answer?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+    const response = responses[0]?.partitions[0]
+    if (response?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       return { records: [], next: await this.#offsetAt(term, logPlace.earliest) }
     }
-    const { records, abortedTransactions } = served(answer)
+    const { records, abortedTransactions } = served(response)
     if (records === null || records.length === 0) return { records: [], next: offset }
     await prepareZstd()
     const next = ([...batchesOf(records)].at(-1)?.lastOffset ?? -1) + 1
@@ -116,11 +116,11 @@ export class BrokerLog implements SchemasLog {
 
   async #offsetAt(term: Term, timestamp: number): Promise<number> {
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch: term.epoch, timestamp }]
-    const request = { ...asConsumer, timeoutMs: ANSWER_MS, topics: [{ name: schemasTopic, partitions }] }
+    const request = { ...asConsumer, timeoutMs: RESPONSE_TIMEOUT_MS, topics: [{ name: schemasTopic, partitions }] }
     const { topics } = await this.#ask(term, ListOffsetsApi, {
       version: LIST_OFFSETS_VERSION,
       request,
-      deadlineMs: ANSWER_MS
+      deadlineMs: RESPONSE_TIMEOUT_MS
     })
     return served(topics[0]?.partitions[0]).offset
   }
@@ -161,9 +161,9 @@ export class BrokerLog implements SchemasLog {
   }
 }
 
-function served<Answer extends { readonly errorCode: number }>(answer: Answer | undefined): Answer {
-  if (answer?.errorCode === ErrorCode.NONE) return answer
-  throw new Unavailable(answerText(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
+function served<Answer extends { readonly errorCode: number }>(response: Answer | undefined): Answer {
+  if (response?.errorCode === ErrorCode.NONE) return response
+  throw new Unavailable(answerText(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
 }
 
 function appendError(errorCode: number, problem: string): Error {

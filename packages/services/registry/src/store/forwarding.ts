@@ -1,6 +1,6 @@
 import { asError } from '@gregor/base'
 import { type Caller, HttpError } from '@gregor/http'
-import type { AnswerOf, Change, ChangeName } from '../changes.ts'
+import type { ResultOf, Change, ChangeName } from '../changes.ts'
 import { errors, registryError } from '../core/errors.ts'
 import { schemasTopic, Unavailable } from './schemas-log.ts'
 
@@ -14,7 +14,7 @@ export async function forward<Name extends ChangeName>(
   caller: Caller,
   leader: number,
   change: Change<Name>
-): Promise<AnswerOf<Name>> {
+): Promise<ResultOf<Name>> {
   const headers = { 'content-type': 'application/json' }
   const { status, body } = await caller
     .askBroker(leader, { method: 'POST', url: changesPath, headers, body: JSON.stringify(change) })
@@ -24,9 +24,9 @@ export async function forward<Name extends ChangeName>(
         `Broker ${leader}, the leader of ${schemasTopic}, may or may not have applied the change: ${problem}`
       )
     })
-  const answer: unknown = JSON.parse(body.toString())
-  if (status === 200) return answer as AnswerOf<Name>
-  const { error_code: code, message } = answer as { readonly error_code: number; readonly message: string }
+  const response: unknown = JSON.parse(body.toString())
+  if (status === 200) return response as ResultOf<Name>
+  const { error_code: code, message } = response as { readonly error_code: number; readonly message: string }
   throw status === MISDIRECTED || status === 503 ? new Unavailable(message) : registryError(code, message)
 }
 

@@ -20,10 +20,10 @@ interface Copy {
 const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistryState(), next: 0, skipped: 0 })
 
 const TAIL_WAIT_MS = 2000
-const TAIL_AGAIN_MS = 250
+const TAIL_BACKOFF_MS = 250
 /** A copy that was out of touch for longer is read anew, because compaction may have removed tombstones that it has not seen. */
-const OUT_OF_TOUCH_MS = 600_000
-const RECORDS_PER_TURN = 100
+const STALE_AFTER_MS = 600_000
+const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
 
 /** This broker's copy of the registry. Nothing is read before its first use. */
@@ -68,7 +68,7 @@ export class StoreReader {
         await log.read(term, this.position, TAIL_WAIT_MS)
       } catch (error) {
         logger.debug({}, `${schemasTopic} cannot be read: ${asError(error).message}`)
-        await pause(scheduler, TAIL_AGAIN_MS, stopping)
+        await pause(scheduler, TAIL_BACKOFF_MS, stopping)
       }
     }
     this.#isTailing = false
@@ -92,7 +92,7 @@ export class StoreReader {
 
   #mayContinue({ topicId }: Term, end: number): boolean {
     if (topicId !== this.#copy.topicId || end < this.position) return false
-    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < OUT_OF_TOUCH_MS
+    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < STALE_AFTER_MS
   }
 
   async #readMore(term: Term, copy: Copy): Promise<void> {
@@ -109,7 +109,7 @@ export class StoreReader {
         )
       }
       // Requests read the current copy meanwhile, and must not see half of a change.
-      if (copy !== this.#copy && count++ % RECORDS_PER_TURN === 0) await yieldToEventLoop(this.#ports)
+      if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next
     await yieldToEventLoop(this.#ports)

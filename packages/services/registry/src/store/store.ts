@@ -1,5 +1,5 @@
 import type { Caller } from '@gregor/http'
-import { admit, type AnswerOf, audit, type Change, type ChangeName, changes } from '../changes.ts'
+import { admit, type ResultOf, audit, type Change, type ChangeName, changes } from '../changes.ts'
 import type { Comparer } from '../comparer.ts'
 import type { Decision } from '../core/decision.ts'
 import { errors } from '../core/errors.ts'
@@ -63,7 +63,7 @@ export class Store {
     caller: Caller,
     name: Name,
     input: Change<Name>['input']
-  ): Promise<AnswerOf<Name>> {
+  ): Promise<ResultOf<Name>> {
     const change = { name, input }
     admit(caller, change)
     return retryUnavailable(this.#ports, () =>
@@ -74,14 +74,14 @@ export class Store {
   }
 
   /** Makes a change as the leader. */
-  async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<AnswerOf<Name>> {
+  async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
     admit(caller, change)
     const { entries, answer } = await this.#writer.commit((state) => this.#decide(state, caller, change))
     if (entries.length > 0) audit(caller, change, answer)
     return answer
   }
 
-  async #send<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<AnswerOf<Name>> {
+  async #send<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
     const term = await this.reader.catchUp()
     if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
     if (term !== undefined) return forward(caller, term.leader, change)
@@ -96,7 +96,7 @@ export class Store {
     state: RegistryState,
     caller: Caller,
     { name, input }: Change<Name>
-  ): Promise<Decision<AnswerOf<Name>>> {
+  ): Promise<Decision<ResultOf<Name>>> {
     const { decide, sets, action } = changes[name]
     // Modes stay possible, or a full registry that is read-only could never be emptied.
     if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {

@@ -25,7 +25,7 @@ const protection = 'gregor.protected'
 
 /** Asks the active controller, which knows before this broker does. */
 export async function topicExists(node: HttpNode): Promise<boolean> {
-  const { errorCode, errorMessage } = await askToCreate(node, { replicationFactor: 1, validateOnly: true })
+  const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor: 1, validateOnly: true })
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_CONTROLLER) {
     throw new Unavailable(answerText(errorCode, errorMessage))
   }
@@ -37,12 +37,15 @@ export async function createTopic(node: HttpNode): Promise<void> {
     node.config.values['offsets.topic.replication.factor'],
     node.metadata.image.brokers.size
   )
-  const { errorCode, errorMessage } = await askToCreate(node, { replicationFactor, validateOnly: false })
+  const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor, validateOnly: false })
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
   throw new Unavailable(`it cannot be created: ${answerText(errorCode, errorMessage)}`)
 }
 
-function askToCreate(node: HttpNode, options: { readonly replicationFactor: number; readonly validateOnly: boolean }) {
+function requestCreation(
+  node: HttpNode,
+  options: { readonly replicationFactor: number; readonly validateOnly: boolean }
+) {
   const { replicationFactor, validateOnly } = options
   const configs = [...neededConfigs, ...defaultConfigs].map(([name, value]) => ({ name, value }))
   const topics = [{ name: schemasTopic, numPartitions: 1, replicationFactor, assignments: [], configs }]

@@ -5,7 +5,7 @@ import type { Registry } from '../registry.ts'
 import type { Claim, Field } from './claims.ts'
 
 /** Says what is wrong with a claim to one schema, if anything. */
-export type Judge = (claim: Claim) => string | undefined
+export type FieldValidator = (claim: Claim) => string | undefined
 
 export interface FieldRule {
   readonly topic: string
@@ -15,11 +15,11 @@ export interface FieldRule {
 }
 
 /** The judge for all keys or values that name the schema `tag`, by this broker's copy of the registry. */
-export async function judgeOf(
+export async function validatorOf(
   { store, comparer }: Registry,
   rule: FieldRule,
   tag: SchemaTag | undefined
-): Promise<Judge> {
+): Promise<FieldValidator> {
   const { topic, field, strategy } = rule
   if (tag === undefined)
     return () =>

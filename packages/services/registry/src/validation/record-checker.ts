@@ -11,7 +11,7 @@ import {
 } from '@gregor/protocol'
 import type { Registry } from '../registry.ts'
 import { claimOf, recordsIn } from './claims.ts'
-import { type FieldRule, type Judge, judgeOf } from './field-rule.ts'
+import { type FieldRule, type FieldValidator, validatorOf } from './field-rule.ts'
 
 interface Ports {
   readonly registry: Registry
@@ -20,7 +20,7 @@ interface Ports {
   readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
 }
 
-const BYTES_PER_TURN = 64 * 1024
+const BYTES_PER_YIELD = 64 * 1024
 /** The search ends when it has found this many records at fault. */
 const NAMED_MAX = 1000
 /** Batches that are unpacked at a time. Each can be far larger than its request. */
@@ -68,13 +68,13 @@ export class RecordChecker {
   }
 
   async #breaking(batch: Buffer, rule: FieldRule): Promise<RecordError[]> {
-    const judges = new Map<number | string | undefined, Judge>()
+    const judges = new Map<number | string | undefined, FieldValidator>()
     const found: RecordError[] = []
     let count = 0
     let turnStart = 0
     for (const record of recordsIn(batch)) {
       const batchIndex = count++
-      if (record.start - turnStart > BYTES_PER_TURN) {
+      if (record.start - turnStart > BYTES_PER_YIELD) {
         turnStart = record.start
         await yieldToEventLoop(this.#ports)
       }
@@ -82,7 +82,7 @@ export class RecordChecker {
       if (claim === undefined) continue
       const { tag } = claim
       const name = tag && ('id' in tag ? tag.id : tag.guid)
-      if (!judges.has(name)) judges.set(name, await judgeOf(this.#ports.registry, rule, tag))
+      if (!judges.has(name)) judges.set(name, await validatorOf(this.#ports.registry, rule, tag))
       const problem = judges.get(name)!(claim)
       if (problem !== undefined)
         found.push({ batchIndex, message: `${rule.field} of record ${batchIndex}: ${problem}` })

@@ -60,14 +60,14 @@ export class Registries {
   readonly ask = async (line: string, json?: unknown, options?: Options): Promise<unknown> => {
     const { status, body } = await this.send(line, json, options)
     if (status === 204) return status
-    const answer = JSON.parse(body.toString()) as { readonly error_code?: number }
-    return answer.error_code ?? answer
+    const response = JSON.parse(body.toString()) as { readonly error_code?: number }
+    return response.error_code ?? response
   }
 
   /** Gives the id, or the code of an error. */
   readonly register = async (subject: string, json: unknown, options?: Options): Promise<number> => {
-    const answer = await this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, json, options)
-    return typeof answer === 'number' ? answer : (answer as { readonly id: number }).id
+    const response = await this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, json, options)
+    return typeof response === 'number' ? response : (response as { readonly id: number }).id
   }
 
   send(line: string, json?: unknown, { broker = 2, headers = {}, rights }: Options = {}): Promise<WholeAnswer> {
@@ -76,12 +76,12 @@ export class Registries {
   }
 
   #callerWith(rights: readonly string[] | undefined): Caller {
-    const may = (right: Right, name = 'cluster'): boolean => rights?.includes(`${right.name} ${name}`) ?? true
+    const may = (permission: Right, name = 'cluster'): boolean => rights?.includes(`${permission.name} ${name}`) ?? true
     const caller: Partial<Caller> = {
       principal: 'User:test',
       may,
-      require: (right, name) => {
-        if (!may(right, name)) throw new HttpError(403, 'refused', { code: 40301 })
+      require: (permission, name) => {
+        if (!may(permission, name)) throw new HttpError(403, 'refused', { code: 40301 })
       },
       changed: ({ operation, resource, details }) => void this.audited.push(`${operation} ${resource} ${details}`),
       askBroker: (broker, question) =>
@@ -109,9 +109,9 @@ export class Registries {
   }
 }
 
-async function whole({ body, ...answer }: Answer): Promise<WholeAnswer> {
+async function whole({ body, ...response }: Answer): Promise<WholeAnswer> {
   const parts: (string | Uint8Array)[] = []
   if (typeof body === 'function') await body({ write: async (part) => void parts.push(part) })
   else parts.push(body)
-  return { ...answer, body: Buffer.concat(parts.map((part) => Buffer.from(part))) }
+  return { ...response, body: Buffer.concat(parts.map((part) => Buffer.from(part))) }
 }

@@ -1,4 +1,4 @@
-import { misfit } from '../refusal.ts'
+import { payloadMismatch } from '../refusal.ts'
 
 const LONG_BITS = 64n
 
@@ -22,10 +22,10 @@ export class ByteReader {
       zigzag |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asIntN(64, (zigzag >> 1n) ^ -(zigzag & 1n))
     }
-    return misfit('The data contains a number longer than 64 bits.')
+    return payloadMismatch('The data contains a number longer than 64 bits.')
   }
 
-  /** A length, a count or an index. Most fit one byte, which needs no BigInt. */
+  /** Reads a length, count or index. Most of these fit in one byte, which avoids BigInt. */
   count(): number {
     const byte = this.#bytes[this.#at] ?? endsEarly()
     if (byte >= 0x80) return Number(this.long())
@@ -39,31 +39,31 @@ export class ByteReader {
   }
 }
 
-const endsEarly = (): never => misfit('The data is shorter than its schema requires.')
+const endsEarly = (): never => payloadMismatch('The data is shorter than its schema requires.')
 
 /** Writes the primitives of Avro's binary encoding. */
 export class ByteWriter {
-  /** Set it back to undo what was written since. */
+  /** Number of bytes written. Reset it to an earlier value to undo later writes. */
   length = 0
   #buffer = Buffer.allocUnsafe(256)
 
   long(value: bigint | number): void {
     let zigzag = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n)
-    const buffer = this.#withRoom(10)
+    const buffer = this.#withCapacity(10)
     for (; zigzag >= 0x80n; zigzag >>= 7n) buffer[this.length++] = Number(zigzag & 0x7fn) | 0x80
     buffer[this.length++] = Number(zigzag)
   }
 
   float(value: number): void {
-    this.length = this.#withRoom(4).writeFloatLE(value, this.length)
+    this.length = this.#withCapacity(4).writeFloatLE(value, this.length)
   }
 
   double(value: number): void {
-    this.length = this.#withRoom(8).writeDoubleLE(value, this.length)
+    this.length = this.#withCapacity(8).writeDoubleLE(value, this.length)
   }
 
   fixed(bytes: Uint8Array): void {
-    this.#withRoom(bytes.length).set(bytes, this.length)
+    this.#withCapacity(bytes.length).set(bytes, this.length)
     this.length += bytes.length
   }
 
@@ -76,7 +76,7 @@ export class ByteWriter {
     return new Uint8Array(this.#buffer.subarray(0, this.length))
   }
 
-  #withRoom(room: number): Buffer {
+  #withCapacity(room: number): Buffer {
     const needed = this.length + room
     if (needed > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], needed * 2)
     return this.#buffer

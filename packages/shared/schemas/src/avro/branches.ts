@@ -3,7 +3,10 @@ import { shortName } from '../names.ts'
 import { decimalOf } from './decimal.ts'
 import { type AvroType, nameOf, type UnionType } from './model.ts'
 
-/** The branch that an object such as `{"string":"a"}` names, if any. A short name counts if only one branch has it. */
+/**
+ * Returns the branch that a wrapper such as `{"string":"a"}` names, if any. A short name is accepted if it is
+ * unambiguous.
+ */
 export function namedBranch({ branches }: UnionType, json: Json): { index: number; value: Json } | undefined {
   if (!isJsonObject(json) || json.size !== 1) return undefined
   const [name, value] = [...json][0]!
@@ -13,9 +16,13 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
   return index >= 0 && index === names.lastIndexOf(name) ? { index, value } : undefined
 }
 
-/** The indexes of the branches in the order in which a plain value tries them: those that keep it exactly come first. */
+/**
+ * Returns the branch indexes in the order to try for an unwrapped value. Branches that preserve the value exactly come
+ * first.
+ */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  // Bytes hold only some texts, so the branch of a text would otherwise depend on its characters.
+  // A bytes branch can hold only some strings, so the chosen branch would otherwise depend on the characters in the
+  // string.
   const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
   const ranks = branches.map((branch) =>
     isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)
@@ -33,10 +40,11 @@ function rankOf(type: AvroType, json: Json): number {
 }
 
 /**
- * Whether a plain value that fits `chosen` may mean `other` just as well. Two records, enums or fixed types differ by name
- * alone, whereas an int and a long hold the same number. This looks only at the keys of a record, to spare most attempts.
+ * Whether an unwrapped value that matches `chosen` could equally mean `other`. Two records, enums or fixed types may
+ * differ only by name, whereas an int and a long hold the same number. For records, only the keys are compared, which
+ * avoids most trial encodings.
  */
-export function isRival(chosen: AvroType, other: AvroType, json: Json): boolean {
+export function isAmbiguousWith(chosen: AvroType, other: AvroType, json: Json): boolean {
   if (!('name' in chosen) || other === chosen || other.kind !== chosen.kind) return false
   if (other.kind !== 'record' || !isJsonObject(json)) return true
   return other.fields.filter(({ name }) => json.has(name)).length === json.size

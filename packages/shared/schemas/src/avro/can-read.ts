@@ -1,7 +1,7 @@
 import type { Comparison, Finding } from '../language.ts'
 import { listed } from '../lists.ts'
 import { shortName } from '../names.ts'
-import { PairMemory } from '../pair-memory.ts'
+import { ComparisonCache } from '../comparison-cache.ts'
 import {
   type AvroSchema,
   type AvroType,
@@ -12,7 +12,7 @@ import {
   type UnionType
 } from './model.ts'
 
-/** The other types that each type can read. */
+/** For each reader type, the writer types that can be promoted to it. */
 const promotions: Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -21,14 +21,14 @@ const promotions: Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>>
   bytes: ['string']
 }
 
-/** Follows "Schema Resolution" of Avro's specification. */
+/** Implements the "Schema Resolution" section of the Avro specification. */
 export function canReadAvro(reader: AvroSchema, writer: AvroSchema, comparison: Comparison): readonly Finding[] {
   return new Resolution(comparison).read(reader.root, writer.root, 'the top level')
 }
 
 class Resolution {
   readonly #comparison: Comparison
-  readonly #pairs = new PairMemory()
+  readonly #pairs = new ComparisonCache()
 
   constructor(comparison: Comparison) {
     this.#comparison = comparison
@@ -47,7 +47,7 @@ class Resolution {
 
   #union(reader: UnionType, writer: AvroType, path: string): readonly Finding[] {
     const { readerName, writerName, readerIsNew } = this.#comparison
-    // Readers take the branch of the same name if there is one, whether or not another would fit.
+    // Readers pick the branch with the same name if there is one, even if another branch would also match.
     const same = reader.branches.find((branch) => branch.kind === writer.kind && nameOf(branch) === nameOf(writer))
     const candidates = same === undefined ? reader.branches.filter((branch) => matches(branch, writer)) : [same]
     const results = candidates.map((branch) => this.read(branch, writer, path))
@@ -106,7 +106,7 @@ class Resolution {
   }
 }
 
-/** Whether the types belong together, before a look at their content. Namespaces do not count. */
+/** Whether the two types match by kind and name, without comparing their contents. Namespaces are ignored. */
 function matches(reader: AvroType, writer: AvroType): boolean {
   if (reader.kind !== writer.kind) return promotions[reader.kind]?.includes(writer.kind) ?? false
   if (!('name' in reader)) return true

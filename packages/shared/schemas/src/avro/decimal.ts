@@ -9,7 +9,7 @@ import type { AvroType } from './model.ts'
 /** The logical types `decimal` and `big-decimal`. */
 export interface DecimalType {
   readonly precision: number
-  /** Undefined for `big-decimal`, where each value has its own. */
+  /** Undefined for `big-decimal`, where each value has its own scale. */
   readonly scale: number | undefined
   /** The length of a `fixed`. */
   readonly size: number | undefined
@@ -20,13 +20,13 @@ interface Amount {
   readonly scale: number
 }
 
-/** Bounds the work on one number. PostgreSQL allows no higher precision either. */
+/** Limits the work per number. PostgreSQL has the same maximum precision. */
 const DIGITS_MAX = 1000
 const BYTES_MAX = 512
 /** A JSON parser that uses doubles keeps this many digits. */
 const DOUBLE_DIGITS = 15
 
-/** Undefined for other types, and for invalid attributes, which the specification says to ignore. */
+/** Returns undefined for other types, and for invalid attributes, which the specification says to ignore. */
 export function decimalOf(type: AvroType): DecimalType | undefined {
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
   const { properties } = type
@@ -40,7 +40,10 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/** A JSON number, or a string if many parsers would round the number. Undefined if the bytes are not a decimal. */
+/**
+ * Prints a JSON number, or a string if many parsers would round the number. Returns undefined if the bytes are not a
+ * decimal.
+ */
 export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined
@@ -49,12 +52,12 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
 }
 
 /**
- * The bytes for a JSON value, or the end of a sentence that says what to send. Avro's JSON encoding writes the bytes as a string,
- * so a short string such as "1.5" has two meanings and is refused.
+ * Encodes a JSON value, or returns a sentence fragment that explains what to send instead. Avro's JSON encoding writes
+ * the bytes as a string, so a short string such as "1.5" is ambiguous and is rejected.
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
-  // Bytes that spell such a long number by chance do not occur.
+  // Raw bytes are very unlikely to spell such a long number by chance.
   const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
   const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
   const amount = given && amountOf(type, given)
@@ -71,15 +74,15 @@ export function decimalBytes(type: DecimalType, json: Json, isStandardJson: bool
 
 const typedForms = [
   /^ *[+-]?(?=[.,]?\d)[\d.,]+(?:e[+-]?\d+)? *$/i,
-  // With a currency or a unit.
+  // An amount with a currency or unit.
   /^(?=.*\d[.,]\d)[ -~£]+$/,
   // Base64.
   /^(?:[\w+/]{4})*[\w+/]{2}(?:[\w+/]=|==)$/
 ]
 
-/** Whether a person or a program is more likely to have meant a number than bytes. */
+/** Whether the string was more likely meant as a number than as raw bytes. */
 function looksTyped(text: string, isStandardJson: boolean): boolean {
-  // In Avro's JSON encoding, common amounts are one or two digits: 0.50 is "2", and 123.45 is "09".
+  // In Avro's JSON encoding, common amounts look like one or two digits: 0.50 is "2", and 123.45 is "09".
   if (isStandardJson ? text.length <= 2 : /^0\d$/.test(text)) return false
   return typedForms.some((form) => form.test(text))
 }

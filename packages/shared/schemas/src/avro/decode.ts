@@ -3,18 +3,18 @@ import { printFloat } from '../floats.ts'
 import { parseJson } from '../json/parse.ts'
 import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { shortName } from '../names.ts'
-import { Budget, misfit } from '../refusal.ts'
+import { Budget, payloadMismatch } from '../refusal.ts'
 import type { DecodeOptions } from '../types.ts'
 import { ByteReader } from './binary.ts'
 import { decimalOf, printDecimal } from './decimal.ts'
 import { plainBranchOf } from './encode.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
 
-/** Goes from bytes straight to Avro's JSON encoding, so longs keep their digits and maps their order. */
+/** Converts bytes directly to Avro's JSON encoding, so that longs keep their precision and maps keep their order. */
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
   const text = new Decoder(input, options).value(type, 0)
-  if (input.left > 0) misfit('The data is longer than its schema describes.')
+  if (input.left > 0) payloadMismatch('The data is longer than its schema describes.')
   return text
 }
 
@@ -22,7 +22,10 @@ class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
   readonly #isExact: boolean
-  /** Nested unions check the same text again at each level. When this runs out, unions are wrapped unchecked. */
+  /**
+   * Nested unions recheck the same text at each level. Once this budget is used up, unions are wrapped without
+   * checking.
+   */
   #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 
@@ -33,7 +36,7 @@ class Decoder {
   }
 
   value(type: AvroType, depth: number): string {
-    if (depth > DEPTH_MAX) misfit(`The data is nested deeper than ${DEPTH_MAX} levels.`)
+    if (depth > DEPTH_MAX) payloadMismatch(`The data is nested deeper than ${DEPTH_MAX} levels.`)
     // A rough count for numbers and punctuation. Strings are counted by their length.
     this.#characters.spend(4)
     const input = this.#input
@@ -72,7 +75,7 @@ class Decoder {
   #string(): string {
     const bytes = this.#input.bytes()
     return this.#isExact && !isUtf8(bytes)
-      ? misfit('The data contains a string that is not valid UTF-8.')
+      ? payloadMismatch('The data contains a string that is not valid UTF-8.')
       : bytes.toString()
   }
 
@@ -91,7 +94,7 @@ class Decoder {
     return this.#isExact && this.#needsName(union, branch, text) ? `{${this.#quote(nameOf(branch))}:${text}}` : text
   }
 
-  /** Whether the plain text would be written to another branch, or be refused as ambiguous. */
+  /** Whether the unwrapped text would be encoded to a different branch or rejected as ambiguous. */
   #needsName(union: UnionType, branch: AvroType, text: string): boolean {
     if (!mayBeMistaken(union, branch, text)) return false
     this.#checkedLengthLeft -= text.length
@@ -106,7 +109,7 @@ class Decoder {
   #blocks(item: () => string): string {
     const items: string[] = []
     for (let count = this.#input.count(); count !== 0; count = this.#input.count()) {
-      // The size of the block follows a negative count.
+      // A negative count is followed by the block size.
       if (count < 0) this.#input.count()
       this.#characters.spend(Math.abs(count))
       for (let left = Math.abs(count); left > 0; left--) items.push(item())
@@ -124,7 +127,7 @@ class Decoder {
 
 const isObject = ({ kind }: AvroType): boolean => kind === 'record' || kind === 'map'
 
-/** Spares the full check for most unions, such as those of null and one other type. */
+/** A quick test that avoids the full check for most unions, such as a union of null and one other type. */
 function mayBeMistaken({ branches }: UnionType, branch: AvroType, text: string): boolean {
   if (branch.kind === 'array') return false
   const others = branches.filter((other) => other !== branch && other.kind !== 'null' && other.kind !== 'array')
@@ -136,4 +139,4 @@ function mayBeMistaken({ branches }: UnionType, branch: AvroType, text: string):
 
 const choose = <Choice>(choices: readonly Choice[], index: number, type: AvroType): Choice =>
   choices[index] ??
-  misfit(`The data contains the index ${index}, but its ${nameOf(type)} has only ${choices.length} choices.`)
+  payloadMismatch(`The data contains the index ${index}, but its ${nameOf(type)} has only ${choices.length} choices.`)

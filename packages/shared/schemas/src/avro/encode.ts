@@ -11,36 +11,41 @@ import {
 } from '../json/value.ts'
 import { JSON_LENGTH_MAX } from '../language.ts'
 import { listed } from '../lists.ts'
-import { attempt, Budget, misfit } from '../refusal.ts'
+import { attempt, Budget, payloadMismatch } from '../refusal.ts'
 import type { EncodeOptions } from '../types.ts'
 import { ByteWriter } from './binary.ts'
-import { branchOrder, isRival, namedBranch } from './branches.ts'
+import { branchOrder, isAmbiguousWith, namedBranch } from './branches.ts'
 import { decimalBytes, decimalOf } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/** Why a value does not fit. Unions try their branches, so it is returned, and worded only when it is shown. */
+/**
+ * Describes why a value does not match. It is returned rather than thrown, and formatted lazily, because unions try
+ * each branch.
+ */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
-  /** The value has the right JSON type, so this reason helps more than a list of the expected types. */
+  /** Set if the value has the right JSON type, so that this reason is more helpful than a list of expected types. */
   readonly isSpecific?: true
 }
 
 /**
- * Takes Avro's JSON encoding, and also unions without their wrapper, decimals as numbers, and records without the fields that
- * have defaults. Refuses a value that it would have to change.
+ * Accepts Avro's JSON encoding, as well as unwrapped unions, decimals as numbers, and records that omit fields with
+ * defaults. Rejects any value that cannot be stored exactly.
  */
 export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): Uint8Array {
   const encoder = new Encoder(options)
   const mismatch = encoder.value(type, json, 0)
   if (mismatch === undefined) return encoder.output.finish()
-  return misfit(`The value ${mismatch.path.length > 0 ? `at /${mismatch.path.join('/')} ` : ''}${mismatch.reason()}.`)
+  return payloadMismatch(
+    `The value ${mismatch.path.length > 0 ? `at /${mismatch.path.join('/')} ` : ''}${mismatch.reason()}.`
+  )
 }
 
-/** The branch that a value is written to, unless it is refused or looks like a wrapper. */
+/** Returns the branch that a value is encoded to, or undefined if the value is rejected or looks like a wrapper. */
 export function plainBranchOf(type: UnionType, json: Json): AvroType | undefined {
   if (namedBranch(type, json) !== undefined) return undefined
   const branch = attempt(() => new Encoder().union(type, json, 0))
@@ -55,7 +60,9 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /** A default has no wrappers, and may have keys that its record lacks. */
+  /**
+   * True while encoding a default, which has no union wrappers and may contain keys that are not fields of its record.
+   */
   #inDefault = false
   readonly #isStandardJson: boolean
 
@@ -118,7 +125,7 @@ class Encoder {
     }
   }
 
-  /** Writes the first branch that fits, and returns it. */
+  /** Writes the first matching branch and returns it. */
   union(type: UnionType, json: Json, depth: number): AvroType | Mismatch {
     const start = this.output.length
     const named = this.#inDefault ? undefined : namedBranch(type, json)
@@ -137,7 +144,8 @@ class Encoder {
 
   #ambiguity(chosen: AvroType, json: Json, { branches }: UnionType, depth: number): Mismatch | undefined {
     const end = this.output.length
-    const fits = (other: AvroType) => isRival(chosen, other, json) && this.value(other, json, depth) === undefined
+    const fits = (other: AvroType) =>
+      isAmbiguousWith(chosen, other, json) && this.value(other, json, depth) === undefined
     const rival = this.#inDefault ? undefined : branches.find(fits)
     this.output.length = end
     if (rival === undefined) return undefined
@@ -170,10 +178,10 @@ const specific = (reason: () => string): Mismatch => ({ path: [], reason, isSpec
 
 const notUnicode = specific(() => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the whole character')
 
-/** Of the mismatches of several branches, the deepest is most likely that of the branch that was meant. */
+/** When several branches fail, the deepest mismatch most likely comes from the intended branch. */
 const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (isSpecific ? 1 : 0)
 
-/** Writes a value that has no parts. Returns whether it fits the type. */
+/** Writes a scalar value. Returns whether it matches the type. */
 function writeSimple(output: ByteWriter, type: AvroType, json: Json): boolean {
   const { kind } = type
   if (kind === 'boolean' && typeof json === 'boolean') output.fixed(Uint8Array.of(Number(json)))

@@ -3,7 +3,7 @@ import type { Json, JsonObject } from '../json/value.ts'
 export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 
 interface Annotated {
-  /** The attributes that do not change how data is encoded, `logicalType` among them. */
+  /** Attributes that do not affect the binary encoding, including `logicalType`. */
   readonly properties: JsonObject
 }
 
@@ -23,7 +23,7 @@ export interface Field extends Named {
 export interface RecordType extends Named {
   readonly kind: 'record'
   readonly isError: boolean
-  /** Set after the record has its name, because fields may refer to it. */
+  /** Assigned after the record's name is defined, because fields may refer to the record itself. */
   fields: readonly Field[]
 }
 
@@ -48,14 +48,14 @@ export type AvroType =
 
 export interface AvroSchema {
   readonly root: AvroType
-  /** The types that references define. */
+  /** The types defined by referenced schemas. */
   readonly imported: ReadonlySet<NamedType>
 }
 
 export const elementKeys = { array: 'items', map: 'values' } as const
 
-/** Data may nest this deep. */
+/** Maximum nesting depth of data. */
 export const DEPTH_MAX = 500
 
-/** The name of a type as a branch of a union. */
+/** Returns the name that identifies a type as a union branch. */
 export const nameOf = (type: AvroType): string => ('name' in type ? type.name : type.kind)

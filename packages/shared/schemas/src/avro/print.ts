@@ -4,15 +4,15 @@ import { scopeOf, shortName } from '../names.ts'
 import { type AvroSchema, type AvroType, elementKeys, type Field, type NamedType } from './model.ts'
 
 interface Style {
-  /** Sorts what has no meaningful order. */
+  /** Sort elements whose order is not significant. */
   readonly normalize?: boolean
-  /** Writes out the types of references. */
+  /** Inline the types from referenced schemas. */
   readonly resolve?: boolean
 }
 
 type Entries = (readonly [string, Json | undefined])[]
 
-/** Prints attributes in the order of Avro's Java library, whose text other registries store. */
+/** Prints attributes in the same order as Avro's Java library, whose output other registries store. */
 export function printAvro({ root, imported }: AvroSchema, { normalize = false, resolve = false }: Style): string {
   return printJson(new Printer(resolve ? [] : [...imported], normalize).type(root, ''))
 }

@@ -4,11 +4,11 @@ import { invalid } from '../refusal.ts'
 import { fitsAsDefault } from './encode.ts'
 import { type EnumType, type Field, type NamedType, nameOf, primitives } from './model.ts'
 
-/** The specification allows only ASCII, but Java's parser takes all letters. */
+/** The specification allows only ASCII, but the Java parser accepts any letter. */
 const NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
 const ORDERS = ['ascending', 'descending', 'ignore']
 
-/** The rules for new schemas. Other registries have stored schemas that break them, and those are still read. */
+/** Validates new schemas. Other registries have stored schemas that violate these rules, and those remain readable. */
 export function validateTypes(types: Iterable<NamedType>): void {
   for (const type of types) {
     for (const part of type.name.split('.')) validateName(part)

@@ -6,11 +6,11 @@ import type { Outcome, SchemaFault } from '../types.ts'
 import type { Reply } from './serve-tasks.ts'
 
 export interface WorkerLimits {
-  /** For one task, from when the worker begins it. */
+  /** The time limit for one task, measured from when the worker starts it. */
   readonly deadlineMs: number
-  /** A task that has waited longer for its turn is not begun. */
+  /** A task that has been queued for longer than this is not started. */
   readonly waitMs: number
-  /** An idle worker ends after this time, and frees its memory. */
+  /** An idle worker exits after this time to free its memory. */
   readonly idleMs: number
   readonly heapMb: number
 }
@@ -19,10 +19,11 @@ const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with othe
 const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another broker.' }
 
 /**
- * Does one task at a time in a child process, whose file calls `serveTasks`. A task that needs too much time or memory
- * ends the process, and the next task starts a new one.
+ * Runs one task at a time in a child process whose entry file calls `serveTasks`. If a task exceeds the time or memory
+ * limit, the process is killed and the next task starts a new one.
  *
- * A thread would not do: V8 aborts the whole process when one large allocation passes the memory limit of a thread.
+ * A worker thread is not enough, because V8 aborts the whole process when one large allocation exceeds a thread's
+ * memory limit.
  */
 export class BoundedWorker<Task extends Serializable> {
   readonly #entry: URL
@@ -65,7 +66,7 @@ export class BoundedWorker<Task extends Serializable> {
     try {
       const worker = this.#worker ?? (await this.#start(signal))
       deadline = setTimeout(() => current.abort(tooCostly(`${deadlineMs / 1000} s`)), deadlineMs)
-      // If it cannot be sent, the worker has ended, and its exit tells why.
+      // If sending fails, the worker has exited, and the exit handler reports why.
       worker.send(task, () => undefined)
       const [reply] = (await once(worker, 'message', { signal })) as [Reply]
       if ('error' in reply) throw reply.error
@@ -85,7 +86,7 @@ export class BoundedWorker<Task extends Serializable> {
 
   async #start(signal: AbortSignal): Promise<ChildProcess> {
     const worker = fork(fileURLToPath(this.#entry), {
-      // On Linux a lowered priority holds for one thread only: V8's helpers would compete with the broker.
+      // On Linux, a lowered priority applies to only one thread, so V8's helper threads would compete with the broker.
       // Fast API calls can abort Node 26 (see avoid-node-abort.ts in packages/apps/server).
       execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded', '--no-turbo-fast-api-calls'],
       serialization: 'advanced',
@@ -103,7 +104,7 @@ export class BoundedWorker<Task extends Serializable> {
 
   #reasonOfExit(code: number | null, signal: NodeJS.Signals | null): SchemaFault | Error {
     if (code === 1) return new Error(`${fileURLToPath(this.#entry)} exited with an error`)
-    // These reach the worker when they are sent to the broker's whole group of processes.
+    // The worker receives these signals when they are sent to the broker's process group.
     if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') return CLOSED
     return tooCostly(`${this.#limits.heapMb} MiB`)
   }

@@ -21,11 +21,11 @@ export interface SchemaTask {
 
 const LIMITS: WorkerLimits = { deadlineMs: 10_000, waitMs: 20_000, idleMs: 30_000, heapMb: 256 }
 
-/** The worker lies beside this file, whether that is a compiled file or the bundle. */
+/** The worker file is next to this file, both in the compiled output and in the bundle. */
 const workerFile = (): URL =>
   new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
 
-/** Does all work in a child process, so that no schema can stall or end the broker. It exists only while it is needed. */
+/** Runs all schema work in an on-demand child process, so that no schema can stall or crash the broker. */
 export class SchemaProcess implements SchemaService {
   readonly #worker: BoundedWorker<SchemaTask>
 

@@ -1,5 +1,5 @@
 import type { Comparison, Finding } from '../language.ts'
-import { PairMemory } from '../pair-memory.ts'
+import { ComparisonCache } from '../comparison-cache.ts'
 import { readArray } from './array-rules.ts'
 import { readCondition, readExclusiveness, readNot, readUnevaluatedItems } from './logic-rules.ts'
 import { type JsonSchema, kinds, type Shape } from './model.ts'
@@ -22,8 +22,8 @@ const rules = [
 const shapesOfKinds = new Map(kinds.map((kind) => [kind, { path: '', kinds: [kind] }]))
 
 /**
- * Looks for a proof that each value of the writer fits the reader, and reports where it finds none. As in other
- * registries, a `oneOf` may gain branches even if they overlap, and `format` is only an annotation.
+ * Tries to prove that every value the writer allows is valid for the reader, and reports where the proof fails. As in
+ * other registries, a `oneOf` may gain branches even if they overlap, and `format` is only an annotation.
  */
 export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: Comparison): readonly Finding[] {
   return new Inclusion(comparison).walk.read(reader.root, [writer.root])
@@ -31,7 +31,7 @@ export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: 
 
 class Inclusion {
   readonly walk: Walk
-  readonly #pairs = new PairMemory()
+  readonly #pairs = new ComparisonCache()
 
   constructor(comparison: Comparison) {
     this.walk = { ...comparison, read: (reader, writers) => this.#read(reader, flatten(writers)) }
@@ -41,7 +41,7 @@ class Inclusion {
     return flatten([reader]).flatMap((part) => this.#readPart(part, writers))
   }
 
-  /** Looks only at the reader's own keywords, not at the shapes that it includes. */
+  /** Checks only the reader's own keywords, not the shapes that it includes. */
   #readPart(reader: Shape, writers: readonly Shape[]): readonly Finding[] {
     this.walk.budget.spend(1 + writers.length)
     return this.#pairs.compare([reader, ...writers], () => {
@@ -79,13 +79,13 @@ class Inclusion {
     )
   }
 
-  /** Most versions keep their branches in order. Seeing that spares trying each against each. */
+  /** Most versions keep their branches in the same order. Detecting this avoids comparing every pair of branches. */
   #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
     if (choice === undefined || choice.branches.length > branches.length) return false
     return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)
   }
 
-  /** The findings of the first case that has any. Undefined if the writer could not be taken apart. */
+  /** Returns the findings of the first failing case, or undefined if the writer could not be split into cases. */
   #readEach(reader: Shape, cases: readonly Shape[][] | undefined): readonly Finding[] | undefined {
     if (cases === undefined) return undefined
     for (const writers of cases) {
@@ -96,7 +96,7 @@ class Inclusion {
   }
 }
 
-/** One case for each branch of the writer's first choice. */
+/** Splits the writer into one case per branch of its first `anyOf` or `oneOf`. */
 function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   const first = writers.find(({ choice }) => choice !== undefined)
   return first?.choice!.branches.map((branch) =>
@@ -104,7 +104,7 @@ function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   )
 }
 
-/** One case for each kind that the writer allows, or else for each of its values. */
+/** Splits the writer into one case per allowed kind, or otherwise one per allowed value. */
 function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
   if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
   if (values === undefined || values.size === 1) return undefined

@@ -3,17 +3,17 @@ import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../json/v
 import { refusing, schemaJson } from '../refusal.ts'
 import type { ResolvedReference } from '../types.ts'
 
-/** The address of a schema without `$id`. Addresses are only names: nothing is ever fetched. */
+/** The base URI of a schema without `$id`. URIs are only identifiers and are never fetched. */
 const BASE = 'schema:/'
-/** These keywords hold data, in which `$id` means nothing. */
+/** These keywords contain data, in which `$id` has no special meaning. */
 const DATA_KEYWORDS = new Set(['enum', 'const', 'default', 'examples'])
-/** Below these keywords, keys are names and no keywords. */
+/** Under these keywords, object keys are names rather than keywords. */
 const NAMING_KEYWORDS = new Set(['properties', 'patternProperties', 'definitions', '$defs'])
 
 interface Scope {
   readonly base: string
   readonly draft: number
-  /** What `#` means here. */
+  /** The schema resource that `#` refers to in this scope. */
   readonly resource: Located
 }
 
@@ -22,7 +22,7 @@ export interface Located {
   readonly path: string
 }
 
-/** A schema and its references, and what each `$ref` in them points to. */
+/** Holds a schema and its references, and resolves each `$ref` in them. */
 export class Documents {
   readonly #byName = new Map<string, Located>()
   readonly #byAddress = new Map<string, Located>()
@@ -37,7 +37,7 @@ export class Documents {
     this.#add({ json: root, path: '#' }, BASE)
   }
 
-  /** 4, 6, 7, 2019 or 2020. */
+  /** Returns the draft of a schema: 4, 6, 7, 2019 or 2020. */
   draftOf(json: JsonObject): number {
     return this.#scopes.get(json)!.draft
   }

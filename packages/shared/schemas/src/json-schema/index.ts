@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { printJson } from '../json/print.ts'
 import { isJsonObject, type Json, sortKeys } from '../json/value.ts'
 import type { Language } from '../language.ts'
-import { misfit, payloadJson } from '../refusal.ts'
+import { payloadMismatch, payloadJson } from '../refusal.ts'
 import { canReadJson } from './can-read.ts'
 import type { JsonSchema } from './model.ts'
 import { parseJsonSchema } from './parse.ts'
@@ -23,9 +23,11 @@ export const jsonSchema: Language<JsonSchema> = {
   codec({ root }) {
     let validate: ((json: Json) => void) | undefined
     return {
-      // What is stored is shown even if it does not fit, as deserializers do by default.
+      // Stored data is returned without validation, as deserializers do by default.
       decode: ({ bytes }) =>
-        isUtf8(bytes) ? printJson(payloadJson(Buffer.from(bytes).toString())) : misfit('The data is not UTF-8.'),
+        isUtf8(bytes)
+          ? printJson(payloadJson(Buffer.from(bytes).toString()))
+          : payloadMismatch('The data is not UTF-8.'),
       reencode: (text) => ({ bytes: Buffer.from(text) }),
       encode(text) {
         const json = payloadJson(text)

@@ -9,7 +9,7 @@ export function readNot(reader: Shape, written: Written, walk: Walk): Finding[] 
   return [stricter('NOT_TYPE_EXTENDED', reader, 'rejects the values that match its "not"', walk)]
 }
 
-/** Where the writer has the same condition, its branches count too. */
+/** If the writer has the same `if` condition, its `then` and `else` branches are taken into account. */
 export function readCondition(reader: Shape, written: Written, walk: Walk): Finding[] {
   const condition = reader.if
   if (condition === undefined) return []
@@ -34,7 +34,7 @@ export function readUnevaluatedItems(reader: Shape, { shapes, kinds }: Written, 
   )
 }
 
-/** `oneOf` refuses a value that fits two branches, which `anyOf` allows. */
+/** `oneOf` rejects a value that matches two branches, whereas `anyOf` allows it. */
 export function readExclusiveness(reader: Shape, shapes: readonly Shape[], walk: Walk): Finding[] {
   const has = (keyword: string) =>
     shapes.some(({ choice }) => choice?.keyword === keyword && choice.branches.length > 1)

@@ -1,7 +1,7 @@
 import { printJson } from '../json/print.ts'
 import { isJsonArray, isJsonObject, type Json, JsonNumber, sortKeys } from '../json/value.ts'
 
-/** Each value is of exactly one kind: `number` stands for the numbers that are no integers. */
+/** Each value has exactly one kind, so `number` means non-integer numbers. */
 export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const
 export type Kind = (typeof kinds)[number]
 
@@ -19,7 +19,7 @@ export const countKeywords = [
 export const numberKeywords = ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'] as const
 export type LimitKeyword = (typeof countKeywords)[number] | (typeof numberKeywords)[number]
 
-/** The keywords that hold one schema, and mean the same in all drafts. */
+/** The keywords that contain a single schema and have the same meaning in all drafts. */
 export const childKeywords = [
   'additionalProperties',
   'propertyNames',
@@ -33,12 +33,12 @@ export const childKeywords = [
 ] as const
 type ChildKeyword = (typeof childKeywords)[number]
 
-/** A schema or a part of one, in the terms of draft 2020-12 whatever its own draft. References make it a graph. */
+/** A schema or subschema, normalized to draft 2020-12. References turn shapes into a graph. */
 export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partial<Record<ChildKeyword, Shape>> {
-  /** Where it stands, such as `#/properties/id`. */
+  /** The location in the schema, such as `#/properties/id`. */
   readonly path: string
   kinds?: readonly Kind[]
-  /** From `enum` and `const`, by `valueKey`. */
+  /** The values allowed by `enum` and `const`, keyed by `valueKey`. */
   values?: ReadonlyMap<string, Json>
   hasDefault?: boolean
   pattern?: string
@@ -51,7 +51,7 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   dependentSchemas?: ReadonlyMap<string, Shape>
   ref?: Shape
   allOf?: readonly Shape[]
-  /** A shape with a choice has nothing else. It stands in `allOf` of the shape that had the keyword. */
+  /** A shape with a choice has no other keywords. It is placed in the `allOf` of the shape that declared the choice. */
   choice?: { readonly keyword: 'anyOf' | 'oneOf'; readonly branches: readonly Shape[] }
 }
 
@@ -67,13 +67,16 @@ export function kindOf(json: Json): Kind {
   return typeof json === 'string' ? 'string' : 'boolean'
 }
 
-/** Equal for equal values, such as `1` and `1.0`. */
+/** Returns a key that is the same for equal values, such as `1` and `1.0`. */
 export function valueKey(json: Json): string {
   if (json instanceof JsonNumber && Math.abs(json.value) <= Number.MAX_SAFE_INTEGER) return String(json.value)
   return isJsonArray(json) ? `[${json.map(valueKey).join()}]` : printJson(sortKeys(json))
 }
 
-/** Many patterns are valid only without the flag that others need. Undefined for syntax that JavaScript lacks. */
+/**
+ * Some patterns need the Unicode flag, and many are valid only without it. Returns undefined for syntax that JavaScript
+ * does not support.
+ */
 export function compileRegExp(pattern: string): RegExp | undefined {
   for (const flags of ['u', '']) {
     try {
@@ -85,6 +88,6 @@ export function compileRegExp(pattern: string): RegExp | undefined {
   return undefined
 }
 
-/** The words of `type` for these kinds. */
+/** Returns the `type` names that correspond to these kinds. */
 export const typeNames = (kinds: readonly Kind[]): Kind[] =>
   kinds.filter((kind) => kind !== 'integer' || !kinds.includes('number'))

@@ -13,7 +13,7 @@ export function readObject(reader: Shape, written: Written, walk: Walk): Finding
   )
 }
 
-/** A required property with a default passes, as in other registries: their deserializers fill it in. */
+/** As in other registries, a required property with a default is compatible, because their deserializers fill it in. */
 function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   if (reader.required === undefined) return []
   const promised = new Set(writers.flatMap(({ required = [] }) => required))
@@ -28,7 +28,7 @@ function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
     }))
 }
 
-/** The properties that either side names. */
+/** Compares the properties that either schema declares. */
 function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   return declaredNames([reader, ...writers]).flatMap((name) => {
     walk.budget.spend()
@@ -38,7 +38,8 @@ function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
     const given = writtenProperty(writers, name)
     const findings = expected.flatMap((shape) => walk.read(shape, given))
     if (findings.length === 0 || (inReader && inWriter)) return findings
-    // A choice of the writer may still name the property. It is judged when the choice has been taken apart.
+    // One of the writer's branches may still declare the property, so it is checked after the writer is split into
+    // cases.
     if (walk.policy === 'LENIENT' && !(inReader && writers.some(({ choice }) => choice))) return []
     if (inReader) return [unknownToOpenWriter(reader, name, walk)]
     return expected.some(allowsNothing) ? [unknownToClosedReader(reader, name, walk)] : findings
@@ -59,7 +60,7 @@ function unknownToClosedReader({ path }: Shape, name: string, { readerName, writ
   return { code: 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL', text }
 }
 
-/** The properties that neither side names. Two different patterns are taken to match different names. */
+/** Compares the properties that neither schema declares. Different patterns are assumed to match different names. */
 function readUndeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   const patterns = new Set([reader, ...writers].flatMap((shape) => [...(shape.patternProperties?.keys() ?? [])]))
   return [...patterns, undefined].flatMap((pattern) => {
@@ -97,7 +98,7 @@ function readDependents(reader: Shape, writers: readonly Shape[], walk: Walk): F
   })
 }
 
-/** `unevaluatedProperties` applies to what the reader names nowhere, also not in the shapes that it includes. */
+/** `unevaluatedProperties` applies to properties that neither the reader nor any shape that it includes declares. */
 export function readUnevaluated(reader: Shape, { shapes, kinds }: Written, walk: Walk): Finding[] {
   const { path, unevaluatedProperties } = reader
   if (unevaluatedProperties === undefined || !kinds.includes('object')) return []
@@ -115,7 +116,7 @@ export function readUnevaluated(reader: Shape, { shapes, kinds }: Written, walk:
   return [...readDeclared(whole, shapes, walk), ...readUndeclared(whole, shapes, walk)]
 }
 
-/** All shapes that may apply to the same value as the given ones. */
+/** Returns all shapes that may apply to the same value as the given shapes. */
 function withAlternatives(shapes: readonly Shape[]): Shape[] {
   const all = new Set(shapes)
   for (const shape of all) {

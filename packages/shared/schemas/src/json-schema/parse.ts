@@ -5,10 +5,10 @@ import type { SchemaSource } from '../types.ts'
 import { Documents, type Located } from './documents.ts'
 import { childKeywords, countKeywords, type JsonSchema, kinds, numberKeywords, type Shape, valueKey } from './model.ts'
 
-/** Validators know the schemas of the drafts without a reference. */
+/** Validators resolve the drafts' meta-schemas without a reference. */
 const META_SCHEMA = /^https?:\/\/json-schema\.org\//
 
-/** What the value of a keyword must be. */
+/** The required form of a keyword's value. */
 type Form<Value extends Json> = readonly [description: string, test: (json: Json) => json is Value]
 
 const isText = (json: Json): json is string => typeof json === 'string'
@@ -38,7 +38,7 @@ export function parseJsonSchema({ text, references }: SchemaSource, strict: bool
   return { json, root: new Parser(new Documents(json, references), strict).parse(json) }
 }
 
-/** In a stored schema, a keyword that is malformed is ignored. */
+/** Malformed keywords are ignored in schemas that are already stored. */
 class Parser {
   readonly #documents: Documents
   readonly #strict: boolean
@@ -51,7 +51,7 @@ class Parser {
 
   parse(json: Json): Shape {
     const root = this.#shape({ json, path: '#' })
-    // The loop also visits the shapes that it adds, so no chain of references can overflow the stack.
+    // The loop also visits the shapes that it adds, so a long chain of references cannot overflow the stack.
     for (const [keywords, shape] of this.#shapes) this.#fill(shape, keywords)
     return root
   }
@@ -71,7 +71,7 @@ class Parser {
     this.#named(json, 'definitions')
     this.#named(json, '$defs')
     put(shape, 'ref', this.#target(shape, json))
-    // Before draft 2019-09, the keywords beside a reference do not count.
+    // Before draft 2019-09, keywords next to `$ref` are ignored.
     if (json.has('$ref') && this.#documents.draftOf(json) < 2019) return
     for (const keyword of childKeywords) put(shape, keyword, this.#child(json, keyword))
     this.#fillValues(shape, json)
@@ -113,7 +113,7 @@ class Parser {
   #fillLimits(shape: Shape, json: JsonObject): void {
     for (const keyword of countKeywords) put(shape, keyword, this.#get(json, keyword, COUNT))
     for (const keyword of numberKeywords) {
-      // In draft 4, these two are flags of `minimum` and `maximum`.
+      // In draft 4, these two keywords are boolean modifiers of `minimum` and `maximum`.
       if (keyword.startsWith('exclusive') && typeof json.get(keyword) === 'boolean') continue
       put(shape, keyword, this.#get(json, keyword, keyword === 'multipleOf' ? POSITIVE : NUMBER))
     }

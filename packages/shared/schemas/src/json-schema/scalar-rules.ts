@@ -25,7 +25,7 @@ const bounds: readonly Bound[] = [
   { kinds: ['object'], sign: 1, inclusive: 'maxProperties' }
 ]
 
-/** The kinds that have few values, with their keys. */
+/** The kinds with a small fixed set of values, and the keys of those values. */
 const fewValues: Partial<Record<Kind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
 
 export function readKinds(reader: Shape, written: Written, walk: Walk): Finding[] {
@@ -86,7 +86,7 @@ function staysWithin(written: Written, bound: Bound, limit: JsonNumber, isExclus
 export function readMultiple(reader: Shape, written: Written, walk: Walk): Finding[] {
   const { multipleOf } = reader
   if (multipleOf === undefined) return []
-  // Rounded, because 0.3 / 0.1 is not 3 in binary.
+  // The quotient is rounded, because 0.3 / 0.1 is not exactly 3 in floating point.
   const divides = (number: number) =>
     number === multipleOf.value || Number.isInteger(Number((number / multipleOf.value).toPrecision(15)))
   const holds =
@@ -105,7 +105,7 @@ export function readPattern(reader: Shape, written: Written, walk: Walk): Findin
   return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
-/** Whether all written values of these kinds are known, and pass the test. */
+/** Whether the writer enumerates all its values of these kinds and they all pass `test`. */
 function holdsForAll({ kinds, values }: Written, tested: readonly Kind[], test: (value: Json) => boolean): boolean {
   if (values === undefined) return !kinds.some((kind) => tested.includes(kind))
   return [...values.values()].every((value) => !tested.includes(kindOf(value)) || test(value))
@@ -123,7 +123,7 @@ function compare(a: JsonNumber, b: JsonNumber): number {
   return Number(left > right) - Number(left < right)
 }
 
-/** Such as MAX_LENGTH_ADDED or MAX_LENGTH_DECREASED. */
+/** Returns a change code such as MAX_LENGTH_ADDED or MAX_LENGTH_DECREASED. */
 function changeOf(keyword: keyof Shape, { shapes }: Written, change: string): string {
   const name = keyword.replaceAll(/[A-Z]/g, '_$&').toUpperCase()
   return `${name}_${shapes.some((shape) => keyword in shape) ? change : 'ADDED'}`

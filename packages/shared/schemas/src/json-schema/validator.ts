@@ -1,7 +1,7 @@
 import { Ajv2020, type ErrorObject } from 'ajv/dist/2020.js'
 import { type Json, toPlain } from '../json/value.ts'
 import { listed } from '../lists.ts'
-import { invalid, misfit, refusing } from '../refusal.ts'
+import { invalid, payloadMismatch, refusing } from '../refusal.ts'
 import { childKeywords, compileRegExp, countKeywords, numberKeywords, type Shape, typeNames } from './model.ts'
 import { allowsNothing } from './written.ts'
 
@@ -11,11 +11,11 @@ const regExp = Object.assign(
   { code: 'new RegExp' }
 )
 
-/** Gives a function that refuses the values that do not fit. */
+/** Returns a function that throws for values that do not match the schema. */
 export function compileValidator(root: Shape): (json: Json) => void {
   const ajv = new Ajv2020({
     strict: false,
-    // Without it, the code nests once for each property, and wide objects overflow the stack.
+    // Without this option, the generated code nests once per property, and wide objects overflow the stack.
     allErrors: true,
     meta: false,
     validateSchema: false,
@@ -27,11 +27,14 @@ export function compileValidator(root: Shape): (json: Json) => void {
   })
   const validate = refusing('schema', 'The schema cannot be compiled', () => ajv.compile(toDraft2020(root)))
   return (json) => {
-    if (!validate(toPlain(json))) misfit(explain(validate.errors!))
+    if (!validate(toPlain(json))) payloadMismatch(explain(validate.errors!))
   }
 }
 
-/** One document of one draft, so that ajv sees drafts and references just as the compatibility check does. */
+/**
+ * Converts the schema to a single draft 2020-12 document, so that ajv interprets it the same way as the compatibility
+ * check.
+ */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {
@@ -68,7 +71,7 @@ function keywordsOf(shape: Shape, refer: (target: Shape) => string): unknown {
   return Object.fromEntries(Object.entries(keywords).filter(([, value]) => value !== undefined))
 }
 
-/** Of the errors of several branches, the deepest is most likely the one that was meant. */
+/** When several branches fail, the deepest error most likely comes from the intended branch. */
 function explain(errors: readonly ErrorObject[]): string {
   const { instancePath, message, params } = errors.reduce((a, b) =>
     a.instancePath.length > b.instancePath.length ? a : b

@@ -2,21 +2,21 @@ import type { Json } from '../json/value.ts'
 import type { Comparison, Finding } from '../language.ts'
 import { type Kind, kindOf, kinds, type Shape } from './model.ts'
 
-/** What is known about a value of the writer: it fits all of these shapes. */
+/** Describes the values that the writer can produce: each of them matches all of these shapes. */
 export interface Written {
   readonly shapes: readonly Shape[]
-  /** Empty if there is no such value. */
+  /** Empty if the writer allows no value. */
   readonly kinds: readonly Kind[]
-  /** All that it can be, if an `enum` says so. */
+  /** All possible values, if an `enum` lists them. */
   readonly values: ReadonlyMap<string, Json> | undefined
 }
 
-/** What the rules for single keywords get, to compare the parts of a value. */
+/** The context that keyword rules use to compare nested values. */
 export interface Walk extends Comparison {
   read(reader: Shape, writers: readonly (Shape | undefined)[]): readonly Finding[]
 }
 
-/** The given shapes, and all that they include by `$ref` and `allOf`. */
+/** Returns the given shapes and all shapes that they include through `$ref` and `allOf`. */
 export function flatten(shapes: readonly (Shape | undefined)[]): Shape[] {
   const all = new Set(shapes.filter((shape) => shape !== undefined))
   for (const { ref, allOf = [] } of all) {
@@ -26,7 +26,7 @@ export function flatten(shapes: readonly (Shape | undefined)[]): Shape[] {
   return [...all]
 }
 
-/** `shapes` are flattened already. */
+/** `shapes` must already be flattened. */
 export function writtenBy(shapes: readonly Shape[]): Written {
   const allowed = kinds.filter((kind) => shapes.every((shape) => shape.kinds?.includes(kind) ?? true))
   const enumerated = shapes.findLast(({ values }) => values !== undefined)?.values
@@ -43,7 +43,7 @@ export function writtenBy(shapes: readonly Shape[]): Written {
 
 export const allowsNothing = (shape: Shape): boolean => shape.kinds?.length === 0
 
-/** The reader asks for something that the writer does not promise. */
+/** Creates a finding for a reader constraint that the writer does not guarantee. */
 export function stricter(
   code: string,
   { path }: Shape,

@@ -1,7 +1,7 @@
-/** The exact value of a number text: `digits` times ten to the power of `exponent`. */
+/** The exact value of a number literal: `digits` times ten to the power of `exponent`. */
 export interface DecimalNumber {
   readonly isNegative: boolean
-  /** Without leading and trailing zeros, so it is empty for 0. */
+  /** The digits without leading or trailing zeros. Empty for 0. */
   readonly digits: string
   readonly exponent: number
   /** The number of decimal places as written, which is 2 for `1.10` and -3 for `1e3`. */
@@ -10,7 +10,7 @@ export interface DecimalNumber {
 
 const NUMBER = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i
 
-/** Accepts JSON's numbers, and also forms such as `+1`, `.5` and `007`. */
+/** Accepts JSON numbers, as well as forms such as `+1`, `.5` and `007`. */
 export function parseDecimal(text: string): DecimalNumber | undefined {
   const [, sign, whole, fraction = '', power = '0'] = NUMBER.exec(text) ?? []
   if (whole === undefined) return undefined
@@ -25,7 +25,10 @@ export function parseDecimal(text: string): DecimalNumber | undefined {
 export const isSameDecimal = (a: DecimalNumber, b: DecimalNumber): boolean =>
   a.digits === b.digits && a.exponent === b.exponent && a.isNegative === b.isNegative
 
-/** The number times ten to the power of `scale`. Undefined if that has a fraction, or more than `digitsMax` digits. */
+/**
+ * Returns the number times ten to the power of `scale`, or undefined if the result is not an integer or exceeds
+ * `digitsMax` digits.
+ */
 export function scaledInteger(number: DecimalNumber, scale: number, digitsMax: number): bigint | undefined {
   if (number.digits === '') return 0n
   const zeros = number.exponent + scale

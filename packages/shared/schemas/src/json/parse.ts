@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import { positionIn } from '../position.ts'
 import { type Json, JsonNumber } from './value.ts'
 
-/** Whatever walks a parsed value may recurse: this depth fits the stack many times. */
+/** Low enough that code can recurse through a parsed value without overflowing the stack. */
 const DEPTH_MAX = 256
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
@@ -11,7 +11,7 @@ const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const SPACE = 0x20
 
-/** Parses JSON and keeps the order of keys and the digits of numbers. The error says what is wrong, and where. */
+/** Parses JSON, preserving key order and number precision. An error describes the problem and its position. */
 export function parseJson(text: string, depthMax = DEPTH_MAX): Result<Json, string> {
   try {
     return ok(new Parser(text, depthMax).document())
@@ -105,7 +105,7 @@ class Parser {
     return word
   }
 
-  /** The next character that is no white space. */
+  /** Returns the next non-whitespace character. */
   #peek(): string | undefined {
     let next = this.#text[this.#at]
     while (next === ' ' || next === '\n' || next === '\r' || next === '\t') next = this.#text[++this.#at]

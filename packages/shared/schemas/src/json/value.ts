@@ -1,6 +1,6 @@
 import { isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
 
-/** A number as it was written. A double would round it above 2^53, and make `1.1` of `1.10`. */
+/** A number in its original notation. A double would round it above 2^53 and turn `1.10` into `1.1`. */
 export class JsonNumber {
   readonly text: string
 
@@ -13,24 +13,27 @@ export class JsonNumber {
   }
 }
 
-/** A Map keeps the order of keys that look like numbers, and `__proto__` is a key like any other. */
+/** A Map preserves the order of numeric-looking keys and treats `__proto__` as an ordinary key. */
 export type JsonObject = ReadonlyMap<string, Json>
 export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject
 
 export const isJsonObject = (json: Json | undefined): json is JsonObject => json instanceof Map
 export const isJsonArray = (json: Json | undefined): json is readonly Json[] => Array.isArray(json)
 
-/** The exact value of a whole number, which may be written like `1.0` or `1e3`. Far beyond 64 bits there is none. */
+/**
+ * Returns the exact value of an integer, which may be written as `1.0` or `1e3`. Returns undefined for values far
+ * beyond 64 bits.
+ */
 export function integerOf(json: Json | undefined): bigint | undefined {
   if (!(json instanceof JsonNumber)) return undefined
   if (/^-?\d{1,40}$/.test(json.text)) return BigInt(json.text)
   return scaledInteger(parseDecimal(json.text)!, 0, 40)
 }
 
-/** An escape can put half of a surrogate pair into a string, which UTF-8 would replace with U+FFFD. */
+/** A JSON escape can put an unpaired surrogate into a string, which UTF-8 encoding would replace with U+FFFD. */
 export const isUnicode = (text: string): boolean => !/\p{Surrogate}/u.test(text)
 
-/** Whether two values differ at most in the order of keys and in how their numbers are written. */
+/** Whether two values are equal, ignoring key order and number notation. */
 export function isSameJson(a: Json, b: Json | undefined): boolean {
   if (a instanceof JsonNumber)
     return b instanceof JsonNumber && isSameDecimal(parseDecimal(a.text)!, parseDecimal(b.text)!)
@@ -39,14 +42,14 @@ export function isSameJson(a: Json, b: Json | undefined): boolean {
   return isJsonObject(b) && a.size === b.size && [...a].every(([key, item]) => isSameJson(item, b.get(key)))
 }
 
-/** The same value with the keys of all its objects in order. */
+/** Returns a copy of the value with all object keys sorted. */
 export function sortKeys(json: Json): Json {
   if (isJsonArray(json)) return json.map(sortKeys)
   if (!isJsonObject(json)) return json
   return new Map([...json.keys()].sort().map((key) => [key, sortKeys(json.get(key)!)]))
 }
 
-/** What `JSON.parse` would have given, unless `number` converts the numbers otherwise. */
+/** Converts to the value that `JSON.parse` would return. `number` can override how numbers are converted. */
 export function toPlain(json: Json, number: (number: JsonNumber) => unknown = ({ value }) => value): unknown {
   if (json instanceof JsonNumber) return number(json)
   if (isJsonArray(json)) return json.map((item) => toPlain(item, number))

@@ -1,4 +1,4 @@
-/** Numbers the members in their order. */
+/** Assigns consecutive field numbers to the members. */
 const numbered = (members: string, first = 1): string =>
   members
     .split(', ')
@@ -11,8 +11,8 @@ const meta = (options: string, name: string): string =>
   `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
 /**
- * The imports that serializers send no references for, besides Protobuf's own. All are proto3, and the folder of each is
- * its package.
+ * Imports that serializers send no references for, in addition to Protobuf's own. All are proto3, and each file's
+ * directory is its package.
  */
 export const builtInTexts = new Map(
   Object.entries({

@@ -18,7 +18,7 @@ import { parseProto } from './parse.ts'
 
 export const DESCRIPTOR_PATH = 'google/protobuf/descriptor.proto'
 
-/** Each of these also holds the types that it imports. */
+/** Each of these files also contains the types that it imports. */
 const bundled = new Map<string, unknown>([
   [DESCRIPTOR_PATH, descriptor],
   ['google/protobuf/api.proto', api],
@@ -27,7 +27,7 @@ const bundled = new Map<string, unknown>([
 ])
 const loaded = new Map<string, ProtoFile>()
 
-/** A file that may be imported without a reference. Nobody may change it. */
+/** Returns a file that can be imported without a reference. Callers must not modify the result. */
 export function builtInFile(path: string): ProtoFile | undefined {
   const file = loaded.get(path) ?? load(path)
   if (file !== undefined) loaded.set(path, file)

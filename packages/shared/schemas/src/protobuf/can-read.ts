@@ -5,7 +5,7 @@ import type { ProtoSchema } from './link.ts'
 import { allMessages, entryNameOf, entryOf, type Field, isMapEntry, type Message, optionText } from './model.ts'
 import type { MessageType, Symbols, Type } from './symbols.ts'
 
-/** The types of one group can read each other. */
+/** Types in the same group are wire-compatible with each other. */
 const groups = [
   ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
   ['sint32', 'sint64'],
@@ -14,7 +14,9 @@ const groups = [
   ['fixed64', 'sfixed64']
 ]
 
-/** Refuses what other registries refuse. Changes that they let pass although they can break readers are warnings. */
+/**
+ * Rejects the same changes as other registries. Changes that they accept but that can break readers produce warnings.
+ */
 export function canReadProto(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison): Finding[] {
   return new Difference(reader, writer, comparison).findings()
 }
@@ -24,7 +26,10 @@ class Difference {
   readonly #writer: ProtoSchema
   readonly #comparison: Comparison
   readonly #findings: Finding[] = []
-  /** The messages to compare, by their names in reader and writer. Fields add those of imported files. */
+  /**
+   * The message pairs to compare, keyed by their reader and writer names. Imported messages are added as fields refer
+   * to them.
+   */
   readonly #pairs = new Map<string, [MessageType, MessageType]>()
 
   constructor(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison) {

@@ -3,7 +3,7 @@ import descriptors from 'protobufjs/ext/descriptor.js'
 import type { Codec } from '../language.ts'
 import { listed } from '../lists.ts'
 import { fullName } from '../names.ts'
-import { misfit, payloadJson, refusing } from '../refusal.ts'
+import { payloadMismatch, payloadJson, refusing } from '../refusal.ts'
 import { encodeDescriptor } from './descriptor.ts'
 import { messageFromJson } from './from-json.ts'
 import type { ProtoSchema } from './link.ts'
@@ -11,7 +11,7 @@ import { allMessages, type Declaration, type PlacedMessage } from './model.ts'
 import { toDescriptor } from './to-descriptor.ts'
 import { messageToJson } from './to-json.ts'
 
-/** Uses Protobuf's own JSON form, in which 64-bit numbers are strings. */
+/** Uses Protobuf's standard JSON mapping, in which 64-bit numbers are strings. */
 export function protoCodec(schema: ProtoSchema): Codec {
   const root = refusing('schema', 'The schema cannot be compiled', () => compile(schema))
   const messages = allMessages(schema.file)
@@ -19,7 +19,8 @@ export function protoCodec(schema: ProtoSchema): Codec {
   return {
     decode({ bytes, indexes = [0] }, { exact = false }) {
       const name =
-        byIndexes.get(indexes.join('.')) ?? misfit(`The schema has no message with the index ${indexes.join('.')}.`)
+        byIndexes.get(indexes.join('.')) ??
+        payloadMismatch(`The schema has no message with the index ${indexes.join('.')}.`)
       return refusing('payload', `The data does not match ${name}`, () => {
         const type = root.lookupType(`.${name}`)
         const reader = protobufjs.Reader.create(bytes)
@@ -42,7 +43,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
 function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()
   const files = [file, ...imported.toReversed()].map((one) => {
-    // Two files may define the same type, which protobufjs refuses.
+    // Two files may define the same type, which protobufjs rejects.
     const isFirst = ({ name }: Declaration) => seen.size < seen.add(fullName(one.package, name)).size
     const own = { ...one, messages: one.messages.filter(isFirst), enums: one.enums.filter(isFirst), services: [] }
     return descriptors.FileDescriptorProto.decode(encodeDescriptor(toDescriptor(own, symbols)))
@@ -51,10 +52,10 @@ function compile({ file, imported, symbols }: ProtoSchema): Root {
 }
 
 function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {
-  if (wanted === undefined) return messages[0] ?? misfit('The schema has no message.')
+  if (wanted === undefined) return messages[0] ?? payloadMismatch('The schema has no message.')
   return (
     messages.find(({ name }) => name === wanted) ??
     messages.find(({ name }) => name.endsWith(`.${wanted}`)) ??
-    misfit(`The schema has no message ${wanted}. It has ${listed(messages.map(({ name }) => name))}.`)
+    payloadMismatch(`The schema has no message ${wanted}. It has ${listed(messages.map(({ name }) => name))}.`)
   )
 }

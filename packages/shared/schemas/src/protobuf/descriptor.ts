@@ -2,7 +2,7 @@ import protobufjs, { type INamespace } from 'protobufjs'
 import definitions from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' }
 import { invalid } from '../refusal.ts'
 
-/** The number of edition 2023 in a descriptor is 1000. */
+/** Edition 2023 is encoded as 1000 in a descriptor. */
 export const EDITION_OFFSET = 1023
 
 export interface Described {
@@ -23,7 +23,7 @@ export interface FileDescriptor extends Described {
   readonly service: readonly (Described & { readonly method: readonly MethodDescriptor[] })[]
 }
 
-/** In a message the end is the first number after the range. In an enum it is the last one in it. */
+/** The end of a range is exclusive in a message and inclusive in an enum. */
 export interface RangeDescriptor {
   readonly start?: number
   readonly end?: number
@@ -67,7 +67,9 @@ export interface MethodDescriptor extends Described {
 
 let cachedType: protobufjs.Type | undefined
 
-/** FileDescriptorProto, but with all options as bytes: only the schema knows the types of its custom options. */
+/**
+ * FileDescriptorProto with all options left as bytes, because only the schema knows the types of its custom options.
+ */
 function fileType(): protobufjs.Type {
   const optionsAsBytes = (key: string, value: unknown) =>
     key === 'type' && typeof value === 'string' && value.endsWith('Options') ? 'bytes' : value
@@ -81,10 +83,10 @@ export function decodeDescriptor(bytes: Uint8Array): FileDescriptor {
   const type = fileType()
   try {
     const file = type.toObject(type.decode(bytes), { arrays: true }) as FileDescriptor
-    // Many a word is the base64 of some unknown fields.
+    // Many ordinary words are valid base64 that decodes to unknown fields only.
     if (file.name !== undefined || file.messageType.length + file.enumType.length > 0) return file
   } catch {
-    // What the decoder says about offsets would mislead those who meant to send text.
+    // The decoder's error mentions byte offsets, which would confuse users who meant to send text.
   }
   return invalid('The schema is neither the text of a .proto file nor a FileDescriptorProto in base64.')
 }

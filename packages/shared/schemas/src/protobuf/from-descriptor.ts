@@ -32,7 +32,7 @@ import {
 import { OptionCodec, type OptionOwner } from './option-codec.ts'
 import type { Symbols } from './symbols.ts'
 
-/** `symbols` gives the types of custom options. */
+/** `symbols` provides the types of custom options. */
 export const fromDescriptor = (descriptor: FileDescriptor, symbols: Symbols): ProtoFile =>
   new Restorer(descriptor, symbols).file()
 
@@ -137,7 +137,7 @@ class Restorer {
   }
 }
 
-/** A text writes these two attributes of a field like options. */
+/** In `.proto` text, these two field attributes are written as options. */
 function attributesAsOptions({ name = '', defaultValue, jsonName }: FieldDescriptor, type: string): Option[] {
   const options: Option[] = []
   if (defaultValue !== undefined && (type === 'string' || type === 'bytes')) {
@@ -161,8 +161,8 @@ function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
 }
 
 /**
- * Writes entries as `map<…>`. An entry that stands before another message stays a message: the client that sent the
- * descriptor counts it in the indexes of its records.
+ * Converts map entry messages to `map<…>` fields. An entry that precedes another message is kept as a message, because
+ * the client that sent the descriptor counts it in the message indexes of its records.
  */
 function withMaps(message: Message, scope: string): Message {
   const fieldsByType = new Map(message.fields.map((field) => [field.type, field]))

@@ -5,15 +5,20 @@ import { parseDecimal, scaledInteger } from '../json/decimal-number.ts'
 import { excerpt } from '../json/print.ts'
 import { isJsonArray, isJsonObject, isUnicode, type Json, JsonNumber, type JsonObject, toPlain } from '../json/value.ts'
 import { listed } from '../lists.ts'
-import { misfit } from '../refusal.ts'
+import { payloadMismatch } from '../refusal.ts'
 import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
 
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
-/** A well-known type is given by its fields, as `messageToJson` shows all of them if one has no JSON form. */
+/**
+ * Signals that a well-known type is given as plain fields. `messageToJson` prints all well-known types that way if one
+ * has no JSON form.
+ */
 class ShowsFields extends Error {}
 
-/** The object that protobufjs encodes. Its own conversion would round numbers, and drop -0 and unknown fields. */
+/**
+ * Builds the object for protobufjs to encode. Its own conversion would round numbers and drop -0 and unknown fields.
+ */
 export function messageFromJson(type: Type, json: Json): object {
   try {
     return new Converter(false).message(type, json)
@@ -39,16 +44,17 @@ class Converter {
         message['$unknowns'] = [unknownFields(type, value)]
         continue
       }
-      const field = fieldsOf(type).get(key) ?? misfit(`${type.fullName.slice(1)} has an unknown field: "${key}"`)
+      const field =
+        fieldsOf(type).get(key) ?? payloadMismatch(`${type.fullName.slice(1)} has an unknown field: "${key}"`)
       if (value === null && !takesNull(field)) continue
       const slot = field.partOf ?? field
-      if (given.has(slot)) misfit(`${nameOf(slot)} has more than one value`)
+      if (given.has(slot)) payloadMismatch(`${nameOf(slot)} has more than one value`)
       given.add(slot)
       message[field.name] = this.#field(field, value)
     }
     // The encoder would write zeros for required fields that are missing.
     const missing = type.fieldsArray.find(({ required, name }) => required && !(name in message))
-    return missing === undefined ? message : misfit(`the required field ${missing.name} is missing`)
+    return missing === undefined ? message : payloadMismatch(`the required field ${missing.name} is missing`)
   }
 
   #field(field: Field, json: Json): unknown {
@@ -58,7 +64,7 @@ class Converter {
     const map: Members = Object.create(null)
     for (const [text, item] of isJsonObject(json) ? json : wrong(field, 'an object', json)) {
       const key = mapKey(field, text)
-      if (key in map) misfit(`${nameOf(field)} has the key ${key} twice`)
+      if (key in map) payloadMismatch(`${nameOf(field)} has the key ${key} twice`)
       map[key] = this.#value(field, item)
     }
     return map
@@ -105,7 +111,7 @@ class Converter {
 
 const fieldIndexes = new WeakMap<Type, ReadonlyMap<string, Field>>()
 
-/** By every name that JSON may use for them. */
+/** Indexes the fields by every name that JSON may use for them. */
 function fieldsOf(type: Type): ReadonlyMap<string, Field> {
   if (!fieldIndexes.has(type)) {
     const byName = type.fieldsArray.flatMap((field) =>
@@ -119,18 +125,18 @@ function fieldsOf(type: Type): ReadonlyMap<string, Field> {
 const takesNull = ({ resolvedType, repeated, map }: Field): boolean =>
   !repeated && !map && ['.google.protobuf.Value', '.google.protobuf.NullValue'].includes(resolvedType?.fullName ?? '')
 
-type Place = Pick<Field, 'fullName'>
+type NamedElement = Pick<Field, 'fullName'>
 
-const nameOf = ({ fullName }: Place): string => fullName.slice(1)
+const nameOf = ({ fullName }: NamedElement): string => fullName.slice(1)
 
-const wrong = (place: Place, expected: string, json: Json): never =>
-  misfit(`${nameOf(place)} must be ${expected}, but is ${excerpt(json)}`)
+const wrong = (place: NamedElement, expected: string, json: Json): never =>
+  payloadMismatch(`${nameOf(place)} must be ${expected}, but is ${excerpt(json)}`)
 
-/** Every numeric type also takes its number in quotes. */
+/** Every numeric type also accepts a quoted number. */
 const numberText = (json: Json): string =>
   json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
 
-function integerOf(place: Place, type: string, json: Json): bigint {
+function integerOf(place: NamedElement, type: string, json: Json): bigint {
   const bits = BigInt(type.slice(-2))
   const min = /^(?:u|fixed)/.test(type) ? 0n : -(1n << (bits - 1n))
   const max = min + (1n << bits) - 1n
@@ -140,11 +146,11 @@ function integerOf(place: Place, type: string, json: Json): bigint {
   return wrong(place, `a whole number from ${min} to ${max}`, json)
 }
 
-function floatOf(place: Place, kind: FloatKind, json: Json): number {
+function floatOf(place: NamedElement, kind: FloatKind, json: Json): number {
   if (NOT_FINITE.includes(json)) return Number(json)
   const text = numberText(json)
   if (parseDecimal(text) === undefined) return wrong(place, 'a number', json)
-  return exactFloat(kind, text) ?? misfit(`${excerpt(json)} in ${nameOf(place)} ${whyNotExact(kind, text)}`)
+  return exactFloat(kind, text) ?? payloadMismatch(`${excerpt(json)} in ${nameOf(place)} ${whyNotExact(kind, text)}`)
 }
 
 function enumNumber(field: Field, type: Enum, json: Json): number {
@@ -164,12 +170,12 @@ function mapKey(field: Field, key: string): string {
   return key === 'true' || key === 'false' ? key : wrong(field, 'a map with the keys "true" and "false"', key)
 }
 
-function bytesOf(place: Place, json: Json): Buffer {
+function bytesOf(place: NamedElement, json: Json): Buffer {
   const isBase64 = typeof json === 'string' && /^[\w+/-]*={0,2}$/.test(json) && json.replace(/=+$/, '').length % 4 !== 1
   return isBase64 ? Buffer.from(json, 'base64') : wrong(place, 'a string in base64', json)
 }
 
-/** These bytes are appended unchecked, so they must not set a field that the schema knows. */
+/** These bytes are appended as they are, so they must not set a field that the schema defines. */
 function unknownFields(type: Type, json: Json): Buffer {
   const place = { fullName: `${type.fullName}.${UNKNOWN_KEY}` }
   const bytes = bytesOf(place, json)
@@ -179,7 +185,7 @@ function unknownFields(type: Type, json: Json): Buffer {
   try {
     message = type.decode(reader)
   } catch (error) {
-    // Only required fields are missing, and the message has them elsewhere.
+    // A ProtocolError only means that required fields are missing, and the rest of the message provides them.
     if (!(error instanceof protobufjs.util.ProtocolError)) throw error
     message = error.instance
   }

@@ -8,12 +8,12 @@ import { parseProto } from './parse.ts'
 import { printProto } from './print.ts'
 import { Symbols } from './symbols.ts'
 
-/** A text has at least a space or a semicolon. */
+/** Distinguishes base64 from `.proto` text, which always contains a space or a semicolon. */
 const BASE64 = /^[A-Za-z\d+/\r\n]+={0,2}$/
 
 export interface ProtoSchema {
   readonly file: ProtoFile
-  /** All that it imports, directly or not, each after its own imports. */
+  /** All direct and transitive imports, in dependency order. */
   readonly imported: readonly ProtoFile[]
   readonly symbols: Symbols
 }
@@ -21,7 +21,7 @@ export interface ProtoSchema {
 /** Parses a schema and the files that it imports. */
 export function linkProto({ text, references }: SchemaSource, strict: boolean): ProtoSchema {
   const linker = new Linker(new Map(references.map(({ name, text }) => [name, text])), strict)
-  // Some registries accept references whose names are not those of the imports.
+  // Some registries accept references whose names do not match the imports.
   if (!strict) for (const { name } of references) linker.addImport(name)
   const file = linker.read(text)
   return { file, imported: linker.imported, symbols: new Symbols([...linker.imported, file]) }
@@ -42,10 +42,10 @@ class Linker {
     if (text.trim() === '') invalid('The schema is empty.')
     if (!BASE64.test(text.trim())) return this.#withImports(parseProto(text))
     const descriptor = decodeDescriptor(Buffer.from(text, 'base64'))
-    // A file can define its own options, so a first pass without them finds their types.
+    // A file can define its own custom options, so a first pass without options finds their types.
     const outline = this.#withImports(fromDescriptor(descriptor, new Symbols([])))
     const file = fromDescriptor(descriptor, new Symbols([...this.imported, outline]))
-    // The text is what gets stored, and a descriptor can hold names that no text can.
+    // The schema is stored as text, but a descriptor can contain names that are not valid in text.
     return refusing('schema', 'The descriptor is not valid as a .proto file', () => parseProto(printProto(file)))
   }
 

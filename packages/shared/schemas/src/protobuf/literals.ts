@@ -4,7 +4,7 @@ const ESCAPE = /(\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|U00(?:0[\da-
 const controls: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 const escapes: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' }
 
-/** The bytes that the text between two quotes stands for. */
+/** Converts the content of a string literal to bytes. */
 export const unescapeBytes = (text: string): Buffer =>
   Buffer.concat(
     text.split(ESCAPE).map((part, index) => (index % 2 === 0 ? Buffer.from(part) : unescapeOne(part.slice(1))))
@@ -27,7 +27,7 @@ export function escapeBytes(bytes: Buffer): string {
 
 export const quote = (text: string | Buffer): string => `"${escapeBytes(Buffer.from(text))}"`
 
-/** Takes decimal, hexadecimal and octal integers. */
+/** Accepts decimal, hexadecimal and octal integers. */
 export function parseInteger(word: string): bigint | undefined {
   const [, sign, digits] = /^([+-]?)(0x[\da-f]{1,16}|0[0-7]{0,22}|[1-9]\d{0,19})$/i.exec(word) ?? []
   if (digits === undefined) return undefined

@@ -1,18 +1,18 @@
 import { fullName } from '../names.ts'
 
-/** In the order of their numbers in a descriptor, from 1. */
+/** Field types, ordered by their descriptor number starting at 1. */
 export const fieldTypes =
   'double float int64 uint64 int32 fixed64 fixed32 bool string group message bytes uint32 enum sfixed32 sfixed64 sint32 sint64'.split(
     ' '
   )
 export const scalarTypes = new Set(fieldTypes.filter((type) => !['group', 'message', 'enum'].includes(type)))
-/** In the order of their numbers in a descriptor, from 1. */
+/** Labels, ordered by their descriptor number starting at 1. */
 export const labels = ['optional', 'required', 'repeated'] as const
 
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
 
-/** A `.proto` file as it was written, without its comments. The parser of protobufjs drops too much to print it again. */
+/** A `.proto` file as written, without comments. The protobufjs parser discards too much to print the file again. */
 export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined
@@ -28,7 +28,7 @@ export interface Scope {
   extensions: Extension[]
 }
 
-/** Both ends belong to it. */
+/** An inclusive range. */
 export type Range = readonly [first: number, last: number]
 
 export interface Reserving {
@@ -54,7 +54,7 @@ export interface Field extends Declaration {
   type: string
   keyType?: string
   oneof?: string | undefined
-  /** The message that a group of proto2 declares in place. */
+  /** The message that a proto2 group declares inline. */
   group?: Message
 }
 
@@ -76,12 +76,12 @@ export interface Method extends Declaration {
 }
 
 export interface Option {
-  /** Such as `deprecated` or `(confluent.field_meta).doc`. */
+  /** The option name, such as `deprecated` or `(confluent.field_meta).doc`. */
   name: string
   value: OptionValue
 }
 
-/** A word is a number, a boolean or the name of an enum's value. */
+/** A word is a number, a boolean or an enum value name. */
 export type OptionValue = { word: string } | { bytes: Buffer } | { items: OptionValue[] } | { members: Option[] }
 
 const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extensions: [] })
@@ -105,7 +105,7 @@ export const emptyMessage = (name: string): Message => ({
 
 export const isEdition = (syntax: string | undefined): boolean => syntax !== undefined && !syntax.startsWith('proto')
 
-/** The value of an option that is a word or a string. */
+/** Returns the value of an option if it is a word or a string. */
 export function optionText({ options }: Pick<Declaration, 'options'>, name: string): string | undefined {
   const value = options.find((option) => option.name === name)?.value
   if (value !== undefined && 'word' in value) return value.word
@@ -116,7 +116,7 @@ export const isMapEntry = (message: Message): boolean => optionText(message, 'ma
 export const jsonNameOf = (name: string): string => name.replaceAll(/_+(.?)/g, (_, next: string) => next.toUpperCase())
 export const entryNameOf = (fieldName: string): string => `${jsonNameOf(`_${fieldName}`)}Entry`
 
-/** The message that a map stands for on the wire. */
+/** Returns the entry message that represents a map on the wire. */
 export const entryOf = ({ name, keyType, type }: Field): Message => ({
   ...emptyMessage(entryNameOf(name)),
   options: [{ name: 'map_entry', value: { word: 'true' } }],
@@ -131,7 +131,7 @@ export const fieldsOf = (scope: ProtoFile | Message): Field[] => [
   ...scope.extensions
 ]
 
-/** The messages directly in a scope, in the order of their indexes. */
+/** Returns the messages declared directly in a scope, in index order. */
 export const messagesOf = (scope: ProtoFile | Message): Message[] => [
   ...scope.messages,
   ...fieldsOf(scope).flatMap(({ group }) => group ?? [])
@@ -143,7 +143,7 @@ export interface PlacedMessage {
   readonly message: Message
 }
 
-/** All messages of a file with their full names, each before those in it. */
+/** Returns all messages of a file with their full names, with outer messages before nested ones. */
 export function allMessages(file: ProtoFile): PlacedMessage[] {
   const placed: PlacedMessage[] = []
   const visit = (scope: ProtoFile | Message, scopeName: string, outer: readonly number[]): void => {

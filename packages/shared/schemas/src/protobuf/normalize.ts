@@ -14,7 +14,7 @@ import {
 import { parseProto } from './parse.ts'
 import { printProto } from './print.ts'
 
-/** A copy of the file with absolute names of types, as a descriptor has them. Refuses a type that is not defined. */
+/** Returns a copy of the file with fully qualified type names, as in a descriptor. Rejects undefined types. */
 export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   const copy = parseProto(printProto(file))
   copy.syntax ??= 'proto2'
@@ -28,7 +28,10 @@ export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   return copy
 }
 
-/** Sorts, in place, all whose order means nothing. Messages stay where they are: records name them by their index. */
+/**
+ * Sorts in place all declarations whose order is not significant. Messages keep their order, because records refer to
+ * them by index.
+ */
 export function sortDeclarations(file: ProtoFile): void {
   file.imports = sortedBy([...new Map(file.imports.map((one) => [one.path, one])).values()], ({ path }) => path)
   for (const service of file.services) [service, ...service.methods].forEach(sortOptions)
@@ -67,7 +70,7 @@ function sortOptions(owner: Pick<Declaration, 'options'>): void {
   owner.options = sorted(owner.options)
 }
 
-/** Also gives one form to what can be written in two: a list becomes repeated names, and `(a).b = 1` a message. */
+/** Also normalizes equivalent notations: a list becomes repeated options, and `(a).b = 1` becomes a message value. */
 function sorted(options: readonly Option[]): Option[] {
   const whole: Option[] = []
   const parts = new Map<string, Option[]>()

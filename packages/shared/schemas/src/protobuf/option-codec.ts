@@ -13,7 +13,7 @@ export type OptionOwner = 'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'Enu
 
 const LENGTH_DELIMITED = 2
 const wireTypes: Record<string, number> = protobufjs.types.basic
-/** The first step of a name such as `(a.b).c`, and the rest. */
+/** Splits a name such as `(a.b).c` into its first component and the rest. */
 const FIRST_STEP = /^(?:[([](.*?)[)\]]|(\w+))\.?(.*)$/
 
 /** A field of a message, or an extension of it. */
@@ -25,7 +25,7 @@ interface Member {
 
 let standardSymbols: Symbols | undefined
 
-/** Converts options between text and descriptor. An option whose type is unknown has no other form, and is left out. */
+/** Converts options between text and descriptor form. An option of unknown type cannot be converted and is omitted. */
 export class OptionCodec {
   readonly #symbols: Symbols
 
@@ -141,7 +141,7 @@ function membersOf(entries: readonly Entry[]): Option[] {
   })
 }
 
-/** Reader and writer of protobufjs have a method of the name of each scalar type. */
+/** The protobufjs reader and writer have a method named after each scalar type. */
 function writeScalar(writer: Writer, number: number, type: Exclude<Type, MessageType>, value: OptionValue): void {
   const name = type.kind === 'enum' ? 'int32' : type.name
   const tagged = () => writer.uint32(tag(number, name))

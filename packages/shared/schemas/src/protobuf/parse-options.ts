@@ -1,7 +1,7 @@
 import type { Option, OptionValue } from './model.ts'
 import type { Tokens } from './tokens.ts'
 
-/** Reads `option name = value;` into the list, if that comes next. */
+/** If the next statement is `option name = value;`, parses it into `options`. */
 export function takeOption(tokens: Tokens, options: Option[]): boolean {
   if (!tokens.take('option')) return false
   options.push(option(tokens))
@@ -9,7 +9,7 @@ export function takeOption(tokens: Tokens, options: Option[]): boolean {
   return true
 }
 
-/** Reads `[name = value, …]`, if that comes next. */
+/** Parses `[name = value, …]` if it is the next construct. */
 export function bracketOptions(tokens: Tokens): Option[] {
   if (!tokens.take('[')) return []
   const options = tokens.list(() => option(tokens))
@@ -24,7 +24,7 @@ function option(tokens: Tokens): Option {
   return { name, value: value(tokens) }
 }
 
-/** The name of an extension stands in brackets. */
+/** An extension name is enclosed in brackets. */
 function namePart(tokens: Tokens, open: string, close: string): string {
   if (!tokens.take(open)) return tokens.name()
   const name = tokens.typeName() + (tokens.take('/') ? `/${tokens.dottedName()}` : '')

@@ -22,7 +22,7 @@ import { Tokens } from './tokens.ts'
 
 const versions = { syntax: ['proto2', 'proto3'], edition: ['2023', '2024'] }
 
-/** Checks only the grammar. */
+/** Parses a file, checking only its syntax. */
 export function parseProto(text: string): ProtoFile {
   const tokens = new Tokens(text)
   const file = { ...emptyFile(), syntax: syntax(tokens) }
@@ -53,7 +53,7 @@ function headerLine(tokens: Tokens, file: ProtoFile): void {
   tokens.expect(';')
 }
 
-/** Reads what both a file and a message can hold, if that comes next. */
+/** Parses the next declaration if it is one that both files and messages can contain. */
 function takeDeclaration(tokens: Tokens, scope: Scope): boolean {
   if (tokens.take('message')) scope.messages.push(message(tokens, tokens.name()))
   else if (tokens.take('enum')) scope.enums.push(enumeration(tokens))
@@ -71,7 +71,7 @@ function message(tokens: Tokens, name: string): Message {
     if (tokens.take('oneof')) oneof(tokens, parsed)
     else if (tokens.take('extensions')) {
       tokens.list(() => parsed.extensionRanges.push(range(tokens, FIELD_NUMBER_MAX)))
-      // These options only matter to protoc, which keeps them out of descriptors too.
+      // Only protoc uses these options, and it also omits them from descriptors.
       bracketOptions(tokens)
       tokens.expect(';')
     } else parsed.fields.push(field(tokens))

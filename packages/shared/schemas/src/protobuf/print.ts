@@ -19,7 +19,9 @@ import {
 
 type Syntax = ProtoFile['syntax']
 
-/** Prints the layout that other registries store: no comments, and each sort of declaration in a paragraph of its own. */
+/**
+ * Prints the format that other registries store: no comments, and a blank line between different kinds of declarations.
+ */
 export function printProto(file: ProtoFile): string {
   const { syntax } = file
   const header = [

@@ -18,7 +18,7 @@ export interface PlacedExtension {
   readonly field: Extension
 }
 
-/** The types and extensions of some files, by their full names. Of two with one name, the later one counts. */
+/** The types and extensions of a set of files, by full name. If a name is defined twice, the later definition wins. */
 export class Symbols {
   readonly #types = new Map<string, Type>()
   readonly #extensions = new Map<string, PlacedExtension>()
@@ -49,7 +49,7 @@ export class Symbols {
     )
   }
 
-  /** The name that means the same type in any scope. */
+  /** Returns the fully qualified name of a type. */
   absolute(name: string, scope: string): string {
     return scalarTypes.has(name) ? name : `.${this.type(name, scope).name}`
   }

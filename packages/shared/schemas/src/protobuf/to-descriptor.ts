@@ -30,7 +30,7 @@ import {
 import { OptionCodec, type OptionOwner } from './option-codec.ts'
 import type { Symbols } from './symbols.ts'
 
-/** A schema has no file name. Clients expect this one. */
+/** A schema has no file name, and clients expect this placeholder. */
 const FILE_NAME = 'default'
 
 export const toDescriptor = (file: ProtoFile, symbols: Symbols): FileDescriptor => new Describer(file, symbols).file()
@@ -83,13 +83,13 @@ class Describer {
     const oneofIndexes = new Map<string | undefined, number>(message.oneofs.map(({ name }, index) => [name, index]))
     const field = message.fields.map((one) => {
       const described = this.#field(one, scope)
-      // An optional field of proto3 is alone in a oneof that the text does not show.
+      // A proto3 optional field is the only member of a synthetic oneof.
       const oneofIndex = described.proto3Optional
         ? oneofDecl.push({ name: `_${one.name}` }) - 1
         : oneofIndexes.get(one.oneof)
       return { ...described, oneofIndex }
     })
-    // Entries come last, so that the other messages have the same indexes as in the text.
+    // Map entries come last, so that the other messages have the same indexes as in the text.
     const entries = message.fields.filter(({ keyType }) => keyType !== undefined).map(entryOf)
     const halfOpen = ([start, last]: Range) => ({ start, end: last + 1 })
     return {

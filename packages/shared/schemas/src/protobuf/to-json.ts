@@ -5,10 +5,13 @@ import { JSON_LENGTH_MAX, TOO_MUCH_JSON } from '../language.ts'
 import { Budget } from '../refusal.ts'
 import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
 
-/** An `Any` of an unknown type has no JSON form, nor has a time out of range. */
+/** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
 
-/** Protobuf's own JSON form. If a well-known type of the message has none, they all show their fields instead. */
+/**
+ * Prints Protobuf's standard JSON mapping. If any well-known type in the message has no JSON form, all are printed as
+ * plain fields.
+ */
 export function messageToJson(type: Type, message: Message): string {
   try {
     return new Printer(false).message(type, message)
@@ -49,7 +52,10 @@ class Printer {
     return `{${entries.join()}}`
   }
 
-  /** Fields that are 0 or empty are shown, or readers of JSON would take them for unknown. Absence can mean something too. */
+  /**
+   * Zero and empty fields are printed, so that JSON readers do not treat them as unknown. Fields whose absence is
+   * meaningful are omitted.
+   */
   #zero(field: Field): string | undefined {
     if (field.declaringField || isWellKnown(field.parent as Type)) return undefined
     if (field.map) return '{}'

@@ -5,12 +5,12 @@ import { parseInteger, unescapeBytes } from './literals.ts'
 const SKIPPED = /\s+|\/\/[^\n]*|\/\*[^]*?\*\//y
 const TOKEN =
   /[A-Za-z_]\w*|\.?\d(?:[eE][+-]|[\w.])*|"[^"\\\n]*(?:\\[^\n][^"\\\n]*)*"|'[^'\\\n]*(?:\\[^\n][^'\\\n]*)*'|[^]/y
-/** protoc allows no more. */
+/** The maximum nesting depth that protoc allows. */
 const DEPTH_MAX = 32
 
-/** A cursor over the words, strings and signs of a `.proto` text. */
+/** A cursor over the words, strings and symbols of a `.proto` file. */
 export class Tokens {
-  /** The empty string at the end. */
+  /** The current token, or the empty string at the end of input. */
   current = ''
   readonly #text: string
   #start = 0
@@ -25,7 +25,7 @@ export class Tokens {
     return /^["']./s.test(this.current)
   }
 
-  /** Gives the current token, and moves on. */
+  /** Returns the current token and advances. */
   next(): string {
     const token = this.current
     this.#start += token.length
@@ -66,7 +66,7 @@ export class Tokens {
     return Number(sign * value)
   }
 
-  /** Strings that follow each other are one. */
+  /** Adjacent string literals are concatenated. */
   string(): Buffer {
     const parts: Buffer[] = []
     while (this.atString) parts.push(unescapeBytes(this.next().slice(1, -1)))

@@ -21,10 +21,10 @@ import {
   scalarTypes
 } from './model.ts'
 
-const PROTOBUFS_OWN_NUMBERS: Range = [19_000, 19_999]
+const RESERVED_NUMBERS: Range = [19_000, 19_999]
 const NO_MAP_KEYS = ['float', 'double', 'bytes']
 
-/** The rules of protoc that a new schema must keep, so that clients can build it. */
+/** Applies protoc's validation rules to a new schema, so that clients can compile it. */
 export function validateProto({ file }: ProtoSchema): void {
   const { syntax = 'proto2' } = file
   for (const [name, scope] of allScopes(file)) {
@@ -39,7 +39,7 @@ export function validateProto({ file }: ProtoSchema): void {
   }
 }
 
-/** The values of an enum belong to the scope around it. */
+/** Enum values belong to the enum's enclosing scope. */
 function namesIn(scope: ProtoFile | Message): string[] {
   const fields = fieldsOf(scope)
   const declarations = [
@@ -58,7 +58,7 @@ function namesIn(scope: ProtoFile | Message): string[] {
 function faultOfField(field: Field, syntax: string): string | undefined {
   const { number, keyType } = field
   if (!includes([1, FIELD_NUMBER_MAX], number)) return `needs a number from 1 to ${FIELD_NUMBER_MAX}`
-  if (includes(PROTOBUFS_OWN_NUMBERS, number)) return 'has a number from 19000 to 19999, a range that Protobuf reserves'
+  if (includes(RESERVED_NUMBERS, number)) return 'has a number from 19000 to 19999, a range that Protobuf reserves'
   if (field.group !== undefined && syntax !== 'proto2') return 'is a group, which only proto2 supports'
   if (syntax === 'proto3' && optionText(field, 'default') !== undefined)
     return 'has a default, which proto3 does not allow'

@@ -1,7 +1,7 @@
 import avsc from 'avsc'
 import fc from 'fast-check'
 
-/** A schema, and a value of it in Avro's JSON encoding. */
+/** A schema and a matching value in Avro's JSON encoding. */
 interface Sample {
   readonly schema: unknown
   readonly value: unknown
@@ -11,7 +11,7 @@ const sample = (schema: unknown, values: fc.Arbitrary<unknown>): fc.Arbitrary<Sa
   values.map((value) => ({ schema, value }))
 const latin1 = fc.uint8Array({ minLength: 2, maxLength: 2 }).map((bytes) => Buffer.from(bytes).toString('latin1'))
 
-/** Types are named after their place, so that two random schemas often have names in common. */
+/** Types are named after their position, so that two random schemas often share names. */
 function single(name: string, depth: number): fc.Arbitrary<Sample> {
   const simple = fc.oneof(
     sample('null', fc.constant(null)),

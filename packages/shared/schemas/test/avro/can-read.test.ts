@@ -13,48 +13,53 @@ const list = (type: string) =>
     { name: 'a', type }
   ])
 
-describe('compatibility of Avro', () => {
+describe('Avro compatibility (backward / forward)', () => {
   test.each<[string, string, object, object]>([
     ['add a field with a default', 'yes / yes', record([id]), record([id, { ...note, default: '' }])],
-    ['add a field without', 'no / yes', record([id]), record([id, note])],
+    ['add a field without a default', 'no / yes', record([id]), record([id, note])],
     ['remove a field with a default', 'yes / yes', record([id, { ...note, default: '' }]), record([id])],
-    ['remove a field without', 'yes / no', record([id, note]), record([id])],
-    ['rename with an alias', 'yes / no', record([id]), record([{ ...id, name: 'key', aliases: ['id'] }])],
-    ['rename without', 'no / no', record([id]), record([{ ...id, name: 'key' }])],
-    ['int to long', 'yes / no', holding('int'), holding('long')],
-    ['long to double', 'yes / no', holding('long'), holding('double')],
-    ['string to bytes', 'yes / yes', holding('string'), holding('bytes')],
-    ['a type to a union with it', 'yes / no', holding('int'), holding(['null', 'int'])],
+    ['remove a field without a default', 'yes / no', record([id, note]), record([id])],
+    ['rename a field with an alias', 'yes / no', record([id]), record([{ ...id, name: 'key', aliases: ['id'] }])],
+    ['rename a field without an alias', 'no / no', record([id]), record([{ ...id, name: 'key' }])],
+    ['change int to long', 'yes / no', holding('int'), holding('long')],
+    ['change long to double', 'yes / no', holding('long'), holding('double')],
+    ['change string to bytes', 'yes / yes', holding('string'), holding('bytes')],
+    ['widen a type to a union', 'yes / no', holding('int'), holding(['null', 'int'])],
     ['add a symbol', 'yes / no', states('AB'), states('ABC')],
-    ['add a symbol after a default', 'yes / yes', states('AB', { default: 'A' }), states('ABC')],
+    ['add a symbol to an enum with a default', 'yes / yes', states('AB', { default: 'A' }), states('ABC')],
     ['remove a symbol', 'no / yes', states('AB'), states('A')],
     ['remove a symbol and add a default', 'yes / yes', states('AB'), states('A', { default: 'A' })],
-    ['another name', 'no / no', record([]), record([], { name: 'Sale' })],
-    ['another name with an alias', 'yes / no', record([]), record([], { name: 'Sale', aliases: ['Order'] })],
-    ['another namespace', 'yes / yes', record([]), record([], { namespace: 'shop' })],
-    ['doc and order', 'yes / yes', record([id, note]), record([note, { ...id, order: 'ignore' }], { doc: 'd' })],
-    ['a logical type', 'yes / yes', holding('int'), holding({ type: 'int', logicalType: 'date' })],
-    ['another size', 'no / no', { type: 'fixed', name: 'F', size: 1 }, { type: 'fixed', name: 'F', size: 2 }],
-    ['wider items', 'yes / no', { type: 'array', items: 'int' }, { type: 'array', items: 'long' }],
-    ['a wider recursive type', 'yes / no', list('int'), list('long')]
+    ['rename a type', 'no / no', record([]), record([], { name: 'Sale' })],
+    ['rename a type with an alias', 'yes / no', record([]), record([], { name: 'Sale', aliases: ['Order'] })],
+    ['change the namespace', 'yes / yes', record([]), record([], { namespace: 'shop' })],
+    ['change doc and order', 'yes / yes', record([id, note]), record([note, { ...id, order: 'ignore' }], { doc: 'd' })],
+    ['add a logical type', 'yes / yes', holding('int'), holding({ type: 'int', logicalType: 'date' })],
+    [
+      'change the size of a fixed type',
+      'no / no',
+      { type: 'fixed', name: 'F', size: 1 },
+      { type: 'fixed', name: 'F', size: 2 }
+    ],
+    ['widen the item type', 'yes / no', { type: 'array', items: 'int' }, { type: 'array', items: 'long' }],
+    ['widen a recursive type', 'yes / no', list('int'), list('long')]
   ])('%s: %s', (_, expected, old, candidate) => {
     expect(directions(avro(old), avro(candidate))).toBe(expected)
   })
 
-  test('a change in a reference counts', () => {
+  test('detects a change in a referenced schema', () => {
     expect(directions(avro(['State'], { State: states('A') }), avro(['State'], { State: states('AB') }))).toBe(
       'yes / no'
     )
   })
 
-  test('names every difference and its way out', () => {
+  test('reports every incompatibility with a suggested fix', () => {
     expect(verdictOf(avro(record([id])), avro(record([{ ...id, type: 'string' }, note]))).messages).toEqual([
       expect.stringMatching(/^At Order.id, version 1 writes int, which the new schema cannot read as string. Keep/),
       expect.stringMatching(/^The field Order.note has no default in the new schema.* Give it a default/)
     ])
   })
 
-  test('where it says yes, avsc reads the data', () => {
+  test('avsc can read the data whenever the schemas are reported compatible', () => {
     const all = fc
       .sample(samples(), runs(40))
       .map(({ schema, value }) => ({ source: avro(JSON.stringify(schema)), type: avscType(schema), value }))

@@ -13,8 +13,8 @@ const order = codecOf(
 )
 const decode = (schema: unknown, hex: string) => codecOf(avro(schema)).decode({ bytes: Buffer.from(hex, 'hex') })
 
-describe('payloads of Avro', () => {
-  test('are the same bytes as those of avsc', () => {
+describe('Avro payloads', () => {
+  test('encode to the same bytes as avsc', () => {
     fc.assert(
       fc.property(samples(), ({ schema, value }) => {
         const [codec, type, text] = [codecOf(avro(JSON.stringify(schema))), avscType(schema), JSON.stringify(value)]
@@ -32,12 +32,12 @@ describe('payloads of Avro', () => {
     ['"float"', '0.1'],
     ['"double"', '"NaN"'],
     ['{"type":"map","values":"int"}', '{"2":0,"1":0,"__proto__":0}']
-  ])('%s keeps %s', (schema, text) => {
+  ])('schema %s round-trips %s', (schema, text) => {
     const codec = codecOf(avro(schema))
     expect(valueOf(codec.decode(valueOf(codec.encode(text))))).toBe(text)
   })
 
-  test('unions may be plain, and defaults are filled in', () => {
+  test('accept unwrapped unions and fill in defaults', () => {
     const payload = valueOf(order.encode('{"tags":["a"],"id":1}'))
     expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":{"array":["a"]}}')
     expect(valueOf(order.decode(payload, { unions: 'plain' }))).toBe('{"id":1,"tags":["a"]}')
@@ -49,11 +49,11 @@ describe('payloads of Avro', () => {
     ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
     ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
     ['{"id":1,"tag":[]}', 'The value at /tag is not a field of Order, which has id, tags.']
-  ])('%s does not fit', (text, message) => {
+  ])('reject %s with an explanation', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 
-  test('reads blocks that give their size', () => {
+  test('can contain blocks with a size prefix', () => {
     expect(valueOf(decode({ type: 'array', items: 'int' }, '03040204020600'))).toBe('[1,2,3]')
   })
 
@@ -64,7 +64,7 @@ describe('payloads of Avro', () => {
     ['index 2', ['null', 'int'], '04'],
     ['larger than 16 MiB', { type: 'array', items: 'null' }, 'feffffffff0f00'],
     ['nested deeper', record([{ name: 'a', type: 'Order' }]), '']
-  ])('refuses data: %s', (reason, schema, hex) => {
+  ])('are rejected with the error "%s"', (reason, schema, hex) => {
     expect(faultOf(decode(schema, hex)).message).toContain(reason)
   })
 })

@@ -5,7 +5,7 @@ import { avro, factsOf, record, refusalOf, valueOf } from '../support.ts'
 const field = (type: unknown, more = {}) => record([{ name: 'a', type, ...more }])
 
 describe('Avro schemas', () => {
-  test("are stored in the form of Avro's Java library, with their numbers as written", () => {
+  test("are stored in the format of Avro's Java library, with numbers as written", () => {
     const text = `{ "z": 1.10, "1": 0, "name": "shop.Order", "type": "record", "fields": [
       { "default": 9007199254740993, "type": { "type": "long" }, "name": "id" }, { "name": "next", "type": ["shop.Order"] }] }`
     expect(factsOf(avro(text))).toMatchObject({
@@ -19,12 +19,12 @@ describe('Avro schemas', () => {
     expect(normal.fingerprint).toBe(factsOf(avro(text)).fingerprint)
   })
 
-  test('a doc or a default makes another schema', () => {
+  test('are distinct if they differ in a doc or a default', () => {
     const schemas = [field('int'), field('int', { doc: 'd' }), field('int', { default: 0 })]
     expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
   })
 
-  test('references stay names, unless they are resolved', () => {
+  test('keep referenced types as names unless they are resolved', () => {
     const item = record([], { name: 'Item' })
     const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
     expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })
@@ -42,7 +42,7 @@ describe('Avro schemas', () => {
     ['lacks "items"', { type: 'array' }],
     ['needs "size"', { type: 'fixed', name: 'F', size: -1 }],
     ['nested deeper', '{"type":"array","items":'.repeat(20_000)]
-  ])('refuses: %s', (reason, schema) => {
+  ])('are rejected with the error "%s"', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)
   })
 
@@ -52,7 +52,7 @@ describe('Avro schemas', () => {
     ['Put the type of the default first', field(['string', 'null'], { default: null })],
     ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
-  ])('refuses only in a new schema: %s', (reason, schema) => {
+  ])('are rejected only when new, with the error "%s"', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)
     expect(JSON.parse(factsOf(avro(schema), { stored: true }).text)).toEqual(schema)
   })

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { avro, codecOf, faultOf, runs, valueOf } from '../support.ts'
 
-/** A schema and a value of it in the binary encoding, which this file writes without the code under test. */
+/** A schema and a matching binary value, which this file encodes independently of the code under test. */
 interface Sample {
   readonly schema: unknown
   readonly bytes: Buffer
@@ -26,7 +26,7 @@ const ieee = (array: Float32Array | Float64Array): Buffer => Buffer.from(array.b
 const decimal = (precision: number, scale: number) => ({ type: 'bytes', logicalType: 'decimal', precision, scale })
 const event = (name: string, type: unknown = 'long') => ({ type: 'record', name, fields: [{ name: 'order', type }] })
 
-/** Texts and keys that could be taken for another branch, or for the wrapper of one. */
+/** Strings and keys that could be mistaken for another branch or for a union wrapper. */
 const texts = fc.constantFrom(
   '',
   'A',
@@ -128,13 +128,13 @@ function samples(name: string, depth: number): fc.Arbitrary<Sample> {
 const codecFor = (schema: unknown) => codecOf(avro(JSON.stringify(schema)))
 const exact = { unions: 'plain', exact: true } as const
 
-/** What a reader gets for a text that was written. */
+/** Encodes the text and returns the result of decoding it again. */
 function stored(schema: unknown, text: string, isStandardJson = false): string {
   const codec = codecFor(schema)
   return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson })), { exact: true }))
 }
 
-test('random values of random schemas are read as JSON that gives the same bytes again', () => {
+test('random values of random schemas round-trip through JSON to the same bytes', () => {
   fc.assert(
     fc.property(samples('T', 2), ({ schema, bytes }) => {
       const codec = codecFor(schema)
@@ -167,7 +167,7 @@ describe('a decimal', () => {
   })
 
   test.each(['12.34', '1.5', '100', '-50', '1,50', '1e3', '12.34 EUR', 'BNI=', ''])(
-    'refuses the string "%s" at every precision',
+    'rejects the string "%s" at every precision',
     (text) => {
       for (const schema of [decimal(4, 2), decimal(10, 2), ['null', decimal(38, 0)]])
         for (const isStandardJson of [false, true])
@@ -175,21 +175,24 @@ describe('a decimal', () => {
     }
   )
 
-  test("takes one or two digits as bytes only in Avro's JSON encoding", () => {
+  test("treats one or two digits as bytes only in Avro's JSON encoding", () => {
     expect(stored(decimal(10, 2), '"2"', true)).toBe('0.50')
     expect(faultOf(codecFor(decimal(10, 2)).encode('"2"')).message).toContain('the decimal 0.50')
   })
 
-  test.each(['12.345', '100000000', '1e999999999', '1e-999999999'])('refuses %s, which does not fit', (text) => {
-    expect(faultOf(codecFor(decimal(10, 2)).encode(text)).message).toContain('8 digits before the point and 2 after')
-  })
+  test.each(['12.345', '100000000', '1e999999999', '1e-999999999'])(
+    'rejects %s, which exceeds the precision or scale',
+    (text) => {
+      expect(faultOf(codecFor(decimal(10, 2)).encode(text)).message).toContain('8 digits before the point and 2 after')
+    }
+  )
 
-  test('is a string of bytes in the standard form', () => {
+  test("is printed as a byte string in Avro's JSON encoding", () => {
     expect(valueOf(codecFor(decimal(10, 2)).decode({ bytes: Buffer.from('043039', 'hex') }))).toBe('"09"')
   })
 })
 
-describe('a plain value', () => {
+describe('an unwrapped value', () => {
   test.each([
     [['double', 'long'], '9007199254740993', '{"long":9007199254740993}'],
     [['null', 'bytes', 'string'], '"café"', '{"string":"café"}'],
@@ -204,7 +207,7 @@ describe('a plain value', () => {
     ['float', '0.100000001', '0.1'],
     ['float', '2097152.2', '2097152.3'],
     ['double', '0.10000000000000001', '0.1']
-  ])('of %j stores %s as %s', (schema, text, expected) => {
+  ])('with schema %j, %s is stored as %s', (schema, text, expected) => {
     expect(stored(schema, text)).toBe(expected)
   })
 
@@ -223,7 +226,7 @@ describe('a plain value', () => {
       'matches both Paid and Cancelled. Specify its type, as in {"Paid":'
     ],
     [[event('a.Paid'), event('b.Paid')], '{"Paid":{"order":7}}', 'order']
-  ])('of %j refuses %s', (schema, text, reason) => {
+  ])('with schema %j, %s is rejected', (schema, text, reason) => {
     expect(faultOf(codecFor(schema).encode(text)).message).toContain(reason)
   })
 
@@ -234,24 +237,24 @@ describe('a plain value', () => {
     [['int', 'long'], '{"int":5}', '5'],
     [['int', 'long'], '{"long":5}', '{"long":5}'],
     [['null', 'string', 'long'], '{"long":5}', '5']
-  ])('of %j names its branch only if needed: %s is read as %s', (schema, text, read) => {
+  ])('with schema %j, the branch is named only if needed: %s is read as %s', (schema, text, read) => {
     const codec = codecFor(schema)
     expect(valueOf(codec.decode(valueOf(codec.encode(text)), exact))).toBe(read)
   })
 })
 
 test.each([
-  ['an array in blocks', { type: 'array', items: 'int' }, '03040204020600', '[1,2,3]'],
+  ['an array split into blocks', { type: 'array', items: 'int' }, '03040204020600', '[1,2,3]'],
   ['a padded decimal', decimal(10, 2), '04ff80', '-1.28'],
-  ['a decimal beyond its precision', decimal(2, 0), '043039', '12345']
-])('%s is read, and reported as not reversible', (_, schema, hex, text) => {
+  ['a decimal that exceeds its precision', decimal(2, 0), '043039', '12345']
+])('%s is decoded and reported as not reversible', (_, schema, hex, text) => {
   expect(valueOf(codecFor(schema).decodeAndCheck({ bytes: Buffer.from(hex, 'hex') }))).toEqual({
     text,
     isReversible: false
   })
 })
 
-test('a string that is not UTF-8 is not read as another string', () => {
+test('invalid UTF-8 is not silently decoded as a different string', () => {
   expect(faultOf(codecFor('string').decode({ bytes: Buffer.from('02ff', 'hex') }, exact)).message).toContain(
     'not valid UTF-8'
   )

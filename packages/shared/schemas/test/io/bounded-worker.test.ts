@@ -13,7 +13,7 @@ function start(limits: Partial<WorkerLimits> = {}): void {
 afterEach(() => worker.close())
 
 describe('a bounded worker', () => {
-  test('a task that fills the memory or throws fails alone', async () => {
+  test('fails only the task that runs out of memory or throws', async () => {
     start()
     const [grown, thrown, next] = [worker.ask('grow'), worker.ask('throw'), worker.ask('id')]
     expect(faultOf(await grown).message).toContain('more than 24 MiB')
@@ -21,21 +21,21 @@ describe('a bounded worker', () => {
     expect(valueOf(await next)).toBe(valueOf(await worker.ask('id')))
   })
 
-  test('a task that has waited too long is not begun', async () => {
+  test('does not start a task that has been queued for too long', async () => {
     start({ deadlineMs: 50, waitMs: 20 })
     const outcomes = await Promise.all([worker.ask('hang'), worker.ask('id')])
     expect(faultOf(outcomes[1]).kind).toBe('busy')
   })
 
-  test('an idle worker ends', async () => {
+  test('exits when idle', async () => {
     start({ idleMs: 1 })
     const first = valueOf(await worker.ask('id'))
-    // Timers of the same length fire in order.
+    // Timers with the same delay fire in order.
     await new Promise((resolve) => setTimeout(resolve, 1))
     expect(valueOf(await worker.ask('id'))).not.toBe(first)
   })
 
-  test('closing answers the current task and those that wait', async () => {
+  test('completes the current and queued tasks with an error when closed', async () => {
     start()
     const [first, ...others] = ['id', 'hang', 'id'].map((task) => worker.ask(task))
     await first
@@ -44,7 +44,7 @@ describe('a bounded worker', () => {
     expect((await Promise.all(others)).map((outcome) => faultOf(outcome).kind)).toEqual(['busy', 'busy'])
   })
 
-  test('a worker that cannot start is an error, not a fault of the task', async () => {
+  test('rejects instead of blaming the task if the worker cannot start', async () => {
     worker = new BoundedWorker(new URL('missing.mjs', import.meta.url), generous)
     await expect(worker.ask('id')).rejects.toThrow('missing.mjs exited with an error')
   })

@@ -4,8 +4,8 @@ import { avro, faultOf, json, proto3, valueOf } from '../support.ts'
 
 const entry = new URL('../../dist/io/schema-worker.js', import.meta.url)
 
-describe('the process for schemas', () => {
-  test('does each kind of work, and a bad item fails alone', async () => {
+describe('the schema process', () => {
+  test('supports every operation, and an invalid item does not fail the others', async () => {
     const service = new SchemaProcess(entry, { deadlineMs: 50_000 })
     const source = proto3('message A { int32 n = 1; }')
     expect(valueOf(await service.inspect(source)).messageNames.get('0')).toBe('A')
@@ -18,7 +18,7 @@ describe('the process for schemas', () => {
     await service.close()
   })
 
-  test('ends a pattern that backtracks without end', async () => {
+  test('aborts a pattern with catastrophic backtracking', async () => {
     const service = new SchemaProcess(entry, { deadlineMs: 200 })
     const outcomes = await service.encode(json({ pattern: '^(a+)+$' }), [`"${'a'.repeat(60)}b"`, '"a"'])
     expect(outcomes.map((outcome) => faultOf(outcome).kind)).toEqual(['limit', 'limit'])

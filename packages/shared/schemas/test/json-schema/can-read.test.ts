@@ -18,7 +18,7 @@ const tree = (value: object) => closed({ value, children: { type: 'array', items
 const composed = (...parts: object[]) => ({ allOf: parts.map((part) => open(part)), unevaluatedProperties: false })
 const nullable = (schema: object) => ({ oneOf: [{ type: 'null' }, schema] })
 
-describe('compatibility of JSON Schema', () => {
+describe('JSON Schema compatibility (backward / forward)', () => {
   test.each<[string, string, object, object]>([
     ['open: add an optional property', 'no / yes', open({ a }), open({ a, b })],
     ['closed: add an optional property', 'yes / no', closed({ a }), closed({ a, b })],
@@ -34,42 +34,52 @@ describe('compatibility of JSON Schema', () => {
     ['closed: remove a property', 'no / yes', closed({ a, b }), closed({ a })],
     ['open: remove a required property', 'yes / no', open({ a, b }, 'b'), open({ a })],
     ['rename', 'no / no', open({ a }), open({ c: a })],
-    ['close the model', 'no / yes', open({ a }), closed({ a })],
-    ['name a property that a pattern covered', 'yes / no', { patternProperties: { '^a': a } }, { properties: { a } }],
-    ['add a part to a closed composition', 'yes / no', composed({ a }), composed({ a }, { b })],
-    ['integer to number', 'yes / no', b, { type: 'number' }],
-    ['add to oneOf', 'yes / no', { oneOf: [a] }, { oneOf: [b, a] }],
-    ['add to anyOf', 'yes / no', a, { anyOf: [b, a] }],
-    ['several types to oneOf', 'yes / yes', { type: ['string', 'null'] }, nullable(a)],
-    ['an enum to oneOf', 'yes / yes', { enum: [1, 2] }, { oneOf: [{ const: 2 }, { const: 1 }] }],
-    ['anyOf to oneOf that overlaps', 'no / yes', { anyOf: [a, { maxLength: 1 }] }, { oneOf: [a, { maxLength: 1 }] }],
+    ['close the content model', 'no / yes', open({ a }), closed({ a })],
+    [
+      'declare a property that a pattern covered',
+      'yes / no',
+      { patternProperties: { '^a': a } },
+      { properties: { a } }
+    ],
+    ['add a subschema to a closed composition', 'yes / no', composed({ a }), composed({ a }, { b })],
+    ['change integer to number', 'yes / no', b, { type: 'number' }],
+    ['add a branch to oneOf', 'yes / no', { oneOf: [a] }, { oneOf: [b, a] }],
+    ['add a branch to anyOf', 'yes / no', a, { anyOf: [b, a] }],
+    ['convert a list of types to oneOf', 'yes / yes', { type: ['string', 'null'] }, nullable(a)],
+    ['convert an enum to oneOf', 'yes / yes', { enum: [1, 2] }, { oneOf: [{ const: 2 }, { const: 1 }] }],
+    [
+      'convert anyOf to an overlapping oneOf',
+      'no / yes',
+      { anyOf: [a, { maxLength: 1 }] },
+      { oneOf: [a, { maxLength: 1 }] }
+    ],
     ['add an enum value', 'yes / no', { enum: ['x'] }, { enum: ['x', 'y'] }],
     ['remove an enum value', 'no / yes', { enum: ['x', 'y'] }, { const: 'x' }],
     ['raise maxLength', 'yes / no', { maxLength: 1 }, { maxLength: 2 }],
     ['lower minimum', 'yes / no', { minimum: 1 }, { minimum: 0 }],
     [
-      'the bound of draft 4 to a later one',
+      'convert a draft 4 bound to a later draft',
       'yes / yes',
       { minimum: 1, exclusiveMinimum: true },
       { exclusiveMinimum: 1 }
     ],
-    ['a finer multiple', 'yes / no', { multipleOf: 0.3 }, { multipleOf: 0.1 }],
-    ['another pattern', 'no / no', { pattern: 'x' }, { pattern: 'y' }],
+    ['reduce multipleOf to a divisor', 'yes / no', { multipleOf: 0.3 }, { multipleOf: 0.1 }],
+    ['change the pattern', 'no / no', { pattern: 'x' }, { pattern: 'y' }],
     [
-      'a longer closed tuple',
+      'extend a closed tuple',
       'yes / no',
       { items: [a], additionalItems: false },
       { prefixItems: [a, b], items: false }
     ],
-    ['contain fewer', 'yes / no', { contains: a, minContains: 2 }, { contains: a }],
+    ['require fewer matches for contains', 'yes / no', { contains: a, minContains: 2 }, { contains: a }],
     ['title and $id', 'yes / yes', { ...a, title: 'A', $id: 'a' }, { ...a, title: 'B', $id: 'b' }],
-    ['description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
-    ['a wider recursive type', 'yes / no', tree(b), tree({ type: 'number' })]
+    ['change description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
+    ['widen a recursive type', 'yes / no', tree(b), tree({ type: 'number' })]
   ])('%s: %s', (_, expected, old, candidate) => {
     expect(directions(json(old), json(candidate))).toBe(expected)
   })
 
-  test.each([open, closed])('LENIENT lets only optional properties come and go: %p', (model) => {
+  test.each([open, closed])('LENIENT allows adding and removing only optional properties: %p', (model) => {
     const lenient = (old: object, candidate: object) => directions(json(old), json(candidate), 'LENIENT')
     expect(lenient(model({ a }), model({ b }))).toBe('yes / yes')
     expect(lenient(nullable(model({ a })), nullable(model({ b })))).toBe('yes / yes')
@@ -77,20 +87,20 @@ describe('compatibility of JSON Schema', () => {
     expect(lenient(model({ a }), model({ a: b }))).toBe('no / no')
   })
 
-  test('a change in a reference counts', () => {
+  test('detects a change in a referenced schema', () => {
     const using = (id: object) => json(open({ id: { $ref: 'id.json' } }), { 'id.json': id })
     expect(verdictOf(using(a), using(b)).messages).toEqual([
       expect.stringMatching(/^At id.json#, version 1 allows string/)
     ])
   })
 
-  test('explains the open model and both ways out', () => {
+  test('explains the open content model and suggests both fixes', () => {
     expect(verdictOf(json(open({ a })), json(open({ a, b }))).messages).toEqual([
       expect.stringMatching(/"b".* is open.*"additionalProperties": false.*"compatibilityPolicy": "LENIENT"/)
     ])
   })
 
-  test('gives up on alternatives that explode', () => {
+  test('gives up when there are exponentially many alternatives', () => {
     const choices = Array.from({ length: 40 }, () => ({ anyOf: [{ minLength: 1 }, { maxLength: 9 }] }))
     const [reader, writer] = [a, { allOf: [...choices, { anyOf: [a] }] }].map((one) => parseJsonSchema(json(one), true))
     const comparison = { readerName: '', writerName: '', readerIsNew: true, policy: 'STRICT' } as const
@@ -99,7 +109,7 @@ describe('compatibility of JSON Schema', () => {
     )
   })
 
-  test('each schema reads itself, and where it says yes, ajv finds no value that only the writer allows', () => {
+  test('every schema is compatible with itself, and ajv finds no counterexample for compatible schemas', () => {
     const ajv = new Ajv({ strict: false, validateSchema: false })
     const all = fc
       .sample(schemas(), runs(30))

@@ -4,7 +4,7 @@ import { codecOf, factsOf, json, refusalOf } from '../support.ts'
 const text = { type: 'string' }
 
 describe('JSON Schemas', () => {
-  test('keep their order unless they are normalized, and are the same either way', () => {
+  test('keep their key order unless normalized, and have the same fingerprint either way', () => {
     const source = json('{ "title": "Order", "maximum": 1.10 }')
     const [plain, normal] = [factsOf(source), factsOf(source, { normalize: true })]
     expect(plain).toMatchObject({ text: '{"title":"Order","maximum":1.10}', recordName: 'Order' })
@@ -15,10 +15,10 @@ describe('JSON Schemas', () => {
     ['a pointer', { $ref: '#/definitions/a~1b%20c', definitions: { 'a/b c': text } }, {}],
     ['an anchor', { $ref: '#name', $defs: { default: { ...text, $anchor: 'name' } } }, {}],
     ['an inner $id', { $ref: 'inner', $defs: { a: { ...text, $id: 'inner' } } }, {}],
-    ['a part of a reference', { $ref: './a.json#/x' }, { 'a.json': { x: { $ref: '#/y' }, y: text } }],
-    ['an address', { $id: 'https://a.invalid/s/a', $ref: 'b' }, { 'https://a.invalid/s/b': text }],
-    ['a reference of a reference', { $ref: 'a' }, { b: text, a: { $ref: 'b' } }]
-  ])('$ref finds %s', (_, schema, references) => {
+    ['a subschema of a reference', { $ref: './a.json#/x' }, { 'a.json': { x: { $ref: '#/y' }, y: text } }],
+    ['a URI', { $id: 'https://a.invalid/s/a', $ref: 'b' }, { 'https://a.invalid/s/b': text }],
+    ['a transitive reference', { $ref: 'a' }, { b: text, a: { $ref: 'b' } }]
+  ])('$ref resolves %s', (_, schema, references) => {
     const codec = codecOf(json(schema, references))
     expect(['"a"', '1'].map((value) => codec.encode(value).ok)).toEqual([true, false])
   })
@@ -30,7 +30,7 @@ describe('JSON Schemas', () => {
     ['#/$defs/a/minLength must be a non-negative integer', { $defs: { a: { minLength: -1 } } }],
     ['cannot be resolved', { $ref: '#/definitions/a' }],
     ['Remote schemas are not fetched', { $ref: 'https://a.invalid/a.json' }]
-  ])('refuses only in a new schema: %s', (reason, schema) => {
+  ])('are rejected only when new, with the error "%s"', (reason, schema) => {
     expect(refusalOf(json(schema))).toContain(reason)
     expect(factsOf(json(schema), { stored: true }).text).toBe(JSON.stringify(schema))
   })

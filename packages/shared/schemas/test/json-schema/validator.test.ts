@@ -8,8 +8,8 @@ const order = codecOf(
   json({ properties: { id: { type: 'integer' }, state: { enum: ['new', 'paid'] } }, additionalProperties: false })
 )
 
-describe('payloads of JSON Schema', () => {
-  test('keep their digits', () => {
+describe('JSON Schema payloads', () => {
+  test('preserve number precision', () => {
     expect(valueOf(order.decode(valueOf(order.encode('{ "id": 9007199254740993 }'))))).toBe('{"id":9007199254740993}')
   })
 
@@ -17,17 +17,17 @@ describe('payloads of JSON Schema', () => {
     ['{"id":"1"}', 'The value at /id must be integer.'],
     ['{"state":1}', 'The value at /state must be one of "new", "paid".'],
     ['{"key":1}', 'The value must not have the property "key".']
-  ])('%s does not fit', (text, message) => {
+  ])('reject %s with an explanation', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 
-  test('keywords beside $ref count from draft 2019-09 on', () => {
+  test('apply keywords next to $ref only since draft 2019-09', () => {
     const fits = ($schema: string) => codecOf(json({ $schema, $ref: '#/a', a: {}, maximum: 0 })).encode('1').ok
     expect(fits('http://json-schema.org/draft-07/schema#')).toBe(true)
     expect(fits('https://json-schema.org/draft/2019-09/schema')).toBe(false)
   })
 
-  test('a schema allows the same values after its translation', () => {
+  test('a schema accepts the same values after conversion to draft 2020-12', () => {
     const ajv = new Ajv({ strict: false, validateSchema: false })
     fc.assert(
       fc.property(schemas(), (schema) => {

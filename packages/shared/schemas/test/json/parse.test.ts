@@ -15,7 +15,7 @@ function isJson(text: string): boolean {
 }
 
 describe('lossless JSON', () => {
-  test('keeps the order of keys and the digits of numbers', () => {
+  test('preserves key order and number precision', () => {
     const text = '{"b":1.10,"2":9007199254740993,"1":-0,"__proto__":{"a":1E400}}'
     expect(printJson(parsed(text))).toBe(text)
     expect(Object.keys(toPlain(parsed(text)) as object)).toContain('__proto__')
@@ -34,7 +34,7 @@ describe('lossless JSON', () => {
     )
   })
 
-  test('takes the same texts as JSON.parse', () => {
+  test('accepts the same inputs as JSON.parse', () => {
     const unit = fc.constantFrom(...'{ } [ ] , : " "a" \\ \n 0 1 - . e null tru'.split(' '))
     fc.assert(
       fc.property(fc.string({ unit, maxLength: 6 }), (text) => parseJson(text).ok === isJson(text)),
@@ -42,7 +42,7 @@ describe('lossless JSON', () => {
     )
   })
 
-  test('says where a text is wrong', () => {
+  test('reports the position of a syntax error', () => {
     expect(parseJson('{\n  "a" 1}')).toEqual({ ok: false, error: "expected ':' at line 2, column 7" })
     expect(parseJson('['.repeat(100_000))).toEqual({
       ok: false,

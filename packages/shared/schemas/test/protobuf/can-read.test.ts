@@ -4,16 +4,16 @@ import { directions, proto, proto3, verdictOf } from '../support.ts'
 const holding = (fields: string) => proto3(`message M { ${fields} } message N {} enum E { Z = 0; }`)
 const [a, b] = ['int32 a = 1;', 'string b = 2;']
 
-describe('compatibility of Protobuf', () => {
+describe('Protobuf compatibility (backward / forward)', () => {
   test.each([
     ['add a field', 'yes / yes', a, a + b],
     ['remove a field', 'yes / yes', a + b, a],
     ['rename a field', 'yes / yes', a, 'int32 c = 1;'],
-    ['order and comments', 'yes / yes', a + b, `${b} /* c */ ${a}`],
+    ['change order and comments', 'yes / yes', a + b, `${b} /* c */ ${a}`],
     ['add a field to a oneof', 'yes / no', `oneof o { ${a} }`, `oneof o { ${a + b} }`],
-    ['one field into a new oneof', 'yes / yes', a, `oneof o { ${a} }`],
-    ['several into a new oneof', 'no / yes', a + b, `oneof o { ${a + b} }`],
-    ['one into an old oneof', 'no / yes', `${a} oneof o { ${b} }`, `oneof o { ${a + b} }`],
+    ['move one field into a new oneof', 'yes / yes', a, `oneof o { ${a} }`],
+    ['move several fields into a new oneof', 'no / yes', a + b, `oneof o { ${a + b} }`],
+    ['move one field into an existing oneof', 'no / yes', `${a} oneof o { ${b} }`, `oneof o { ${a + b} }`],
     ['add a message', 'yes / no', '', 'message I {}'],
     ['remove a message', 'no / yes', 'message I {}', ''],
     ['add an enum', 'yes / yes', '', 'enum F { X = 0; }'],
@@ -40,16 +40,16 @@ describe('compatibility of Protobuf', () => {
     ['map<string, int32>', 'map<string, N>', 'no / no'],
     ['optional int32', 'repeated int32', 'no / no'],
     ['optional string', 'repeated string', 'yes / yes']
-  ])('%s to %s: %s', (old, candidate, expected) => {
+  ])('change %s to %s: %s', (old, candidate, expected) => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 
-  test('a required field cannot come or go, and the package cannot change', () => {
+  test('rejects adding or removing a required field, and changing the package', () => {
     expect(directions(proto('message M {}'), proto(`message M { required ${a} }`))).toBe('no / no')
     expect(directions(proto3('package a;'), proto3('package b;'))).toBe('no / no')
   })
 
-  test('a change in an imported message counts', () => {
+  test('detects a change in an imported message', () => {
     const using = (type: string) =>
       proto3('import "i.proto"; message M { I i = 1; }', { 'i.proto': `message I { optional ${type} a = 1; }` })
     expect(verdictOf(using('int32'), using('string'), 'FULL').messages).toEqual([

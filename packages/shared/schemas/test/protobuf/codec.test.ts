@@ -8,27 +8,27 @@ const codec = codecOf(
 )
 const roundTrip = (text: string, message?: string) => valueOf(codec.decode(valueOf(codec.encode(text, { message }))))
 
-describe('payloads of Protobuf', () => {
-  test('64-bit numbers are exact, and fields that are 0 are shown', () => {
+describe('Protobuf payloads', () => {
+  test('64-bit numbers are exact, and zero-valued fields are printed', () => {
     expect(roundTrip('{"order_id":18446744073709551615,"share":0.1,"items":{"-9007199254740993":{}}}')).toBe(
       '{"orderId":"18446744073709551615","share":0.1,"items":{"-9007199254740993":{"name":""}}}'
     )
     expect(roundTrip('{"count":0}')).toBe('{"orderId":"0","share":0,"count":0,"items":{}}')
   })
 
-  test('well-known types have their own JSON forms', () => {
+  test('well-known types use their special JSON forms', () => {
     const text = '{"at":"2026-01-02T03:04:05.600Z","more":{"a":[1,null,"b"]}}'
     expect(roundTrip(text, 'shop.Box')).toBe(text)
   })
 
-  test('a nested message is named by its indexes', () => {
+  test('a nested message is identified by its indexes', () => {
     expect(valueOf(codec.encode('{"name":"a"}', { message: 'Item' }))).toEqual({
       bytes: Uint8Array.of(10, 1, 97),
       indexes: [1, 0]
     })
   })
 
-  test('says what does not fit', () => {
+  test('an error explains what does not match the schema', () => {
     expect(faultOf(codec.encode('{"id":1}')).message).toContain('unknown field: "id"')
     expect(faultOf(codec.encode('{}', { message: 'Sale' })).message).toContain('It has shop.Order, shop.Box')
     expect(faultOf(codec.decode({ bytes: Uint8Array.of(8) })).message).toContain('does not match shop.Order')
@@ -40,7 +40,7 @@ describe('payloads of Protobuf', () => {
     )
   })
 
-  test('an Any of an unknown type is shown as bytes', () => {
+  test('an Any of an unknown type is printed as bytes', () => {
     const envelope = codecOf(proto3('import "google/protobuf/any.proto"; message A { google.protobuf.Any a = 1; }'))
     expect(valueOf(envelope.decode({ bytes: Buffer.from('0a080a03782f42120100', 'hex') }))).toBe(
       '{"a":{"typeUrl":"x/B","value":"AA=="}}'

@@ -34,14 +34,14 @@ const texts = {
   'an edition': 'edition = "2023"; message A { reserved b; int32 a = 1 [features = { field_presence: IMPLICIT }]; }'
 }
 
-describe('descriptors in base64', () => {
-  test.each(Object.entries(texts))('a schema in %s is the same as its descriptor', (_, text) => {
+describe('base64 descriptors', () => {
+  test.each(Object.entries(texts))('a %s schema is equivalent to its descriptor', (_, text) => {
     const [written, converted] = [proto(text), proto(serialized(proto(text)))]
     expect(factsOf(converted, { normalize: true }).text).toBe(factsOf(written, { normalize: true }).text)
     expect(factsOf(converted).fingerprint).toBe(factsOf(written).fingerprint)
   })
 
-  test('maps get entries, and optional fields get oneofs', () => {
+  test('maps get entry messages, and optional fields get synthetic oneofs', () => {
     expect(
       described(proto3('message A { optional A a = 1; map<bool, A> by_flag = 2; reserved 3; }'))['messageType']
     ).toMatchObject([
@@ -57,7 +57,7 @@ describe('descriptors in base64', () => {
     ])
   })
 
-  test('a message behind the entry of a map keeps the index that its client gives it', () => {
+  test('a message declared after a map entry keeps the index that the client uses', () => {
     const file = described(proto3('message A { map<bool, A> m = 1; message B {} }')) as {
       messageType: [{ nestedType: object[] }]
     }
@@ -66,7 +66,7 @@ describe('descriptors in base64', () => {
     expect(factsOf(proto(stored)).messageNames.get('0.1')).toBe('A.B')
   })
 
-  test('a reference may be a descriptor too', () => {
+  test('a reference can also be a descriptor', () => {
     const source = proto3('import "b.proto"; message A { B b = 1; }', {
       'b.proto': serialized(proto3('enum B { Z = 0; }'))
     })
@@ -76,11 +76,11 @@ describe('descriptors in base64', () => {
     })
   })
 
-  test('refuses names that no text can have', () => {
+  test('names that are invalid in .proto text are rejected', () => {
     expect(refusalOf(sent({ messageType: [{ name: 'a b' }] }))).toContain('not valid as a .proto file')
   })
 
-  test('an option that is set in parts has the normal form of its descriptor', () => {
+  test('an option that is set field by field normalizes to the same form as its descriptor', () => {
     const options = '(confluent.field_meta).tags = "PII", (confluent.field_meta).doc = "d"'
     const source = proto3(`import "confluent/meta.proto"; message A { string a = 1 [${options}]; }`)
     expect(factsOf(proto(serialized(source)), { normalize: true })).toEqual(factsOf(source, { normalize: true }))

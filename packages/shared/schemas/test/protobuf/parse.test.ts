@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { builtInTexts } from '../../src/protobuf/built-in-texts.ts'
 import { codecOf, factsOf, proto, proto3, refusalOf } from '../support.ts'
 
-describe('Protobuf texts', () => {
-  test('are stored in one layout, without comments', () => {
+describe('Protobuf schemas', () => {
+  test('are stored in a canonical layout, without comments', () => {
     const facts = factsOf(proto3('package p; enum E{Z=0;} // c\n message A{message B{} B b=0x10;}; message C{}'))
     expect(facts.text).toBe(
       'syntax = "proto3";\npackage p;\n\nmessage A {\n  B b = 16;\n\n  message B {}\n}\nmessage C {}\nenum E {\n  Z = 0;\n}\n'
@@ -12,7 +12,7 @@ describe('Protobuf texts', () => {
     expect(Object.fromEntries(facts.messageNames)).toEqual({ 0: 'p.A', '0.0': 'p.A.B', 1: 'p.C' })
   })
 
-  test('the order of fields, options and imports counts until they are normalized', () => {
+  test('the order of fields, options and imports is significant unless they are normalized', () => {
     const header = [
       'import "google/type/date.proto";',
       'import "google/type/money.proto";',
@@ -50,15 +50,15 @@ describe('Protobuf texts', () => {
     ['allow_alias', 'enum E { X = 0; Y = 0; }'],
     ['nested deeper', 'message A {'.repeat(10_000)],
     ['nested deeper', `option a = ${'['.repeat(10_000)}`]
-  ])('refuses: %s', (reason, body) => {
+  ])('are rejected with the error "%s"', (reason, body) => {
     expect(refusalOf(proto3(body))).toContain(reason)
   })
 
-  test('refuses a word that is no descriptor', () => {
+  test('a base64 word that is not a descriptor is rejected', () => {
     expect(refusalOf(proto('hello'))).toContain('neither the text')
   })
 
-  test('only a stored schema may have a reference whose name is not that of its import', () => {
+  test('only a stored schema may have a reference whose name differs from its import', () => {
     const source = proto3('import "b.proto"; message A { B b = 1; }', { other: 'message B {}' })
     expect(refusalOf(source)).toContain('"b.proto" is unknown')
     expect(factsOf(source, { stored: true }).recordName).toBe('A')

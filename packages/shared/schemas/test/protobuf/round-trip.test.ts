@@ -68,7 +68,7 @@ const fields: fc.Arbitrary<Field> = fc.oneof(
   })
 )
 
-test('random messages of random schemas are read as JSON that gives the same bytes again', () => {
+test('random messages of random schemas round-trip through JSON to the same bytes', () => {
   fc.assert(
     fc.property(fc.array(fields, { maxLength: 12 }), (all) => {
       const writer = protobufjs.Writer.create()
@@ -90,7 +90,7 @@ test.each([
   ['google.protobuf.Any', '{"@type":"x/N","f":0.5}'],
   ['google.protobuf.Any', '{"typeUrl":"x/Other","value":"AA=="}'],
   ['google.protobuf.Timestamp', '{"seconds":"999999999999"}']
-])('a field of type %s keeps %s', (type, value) => {
+])('a field of type %s round-trips %s', (type, value) => {
   const codec = codecFor(`${type} a = 1;`)
   expect(valueOf(codec.decode(valueOf(codec.encode(`{"a":${value}}`))))).toBe(`{"a":${value}}`)
 })
@@ -117,17 +117,17 @@ test.each([
   ['google.protobuf.Struct', '{"id":9007199254740993}', 'would be rounded'],
   ['google.protobuf.Any', '{"@type":"x/N","f":1e300}', 'too large'],
   ['N', '{"@unknown":"DQAAgD8="}', 'fields that are not in the schema']
-])('a field of type %s refuses %s', (type, value, reason) => {
+])('a field of type %s rejects %s', (type, value, reason) => {
   expect(faultOf(codecFor(`${type} a = 1;`).encode(`{"a":${value}}`)).message).toContain(reason)
 })
 
-test('a oneof refuses two values', () => {
+test('a oneof rejects two values', () => {
   expect(faultOf(codecFor('oneof o { int32 a = 1; int32 b = 2; }').encode('{"a":1,"b":2}')).message).toContain(
     'M.o has more than one value'
   )
 })
 
-test('proto2 keeps extensions, and values that a closed enum lacks', () => {
+test('proto2 preserves extensions and unknown values of a closed enum', () => {
   const codec = codecOf(
     proto(`package p; message M { required int32 id = 1; optional E e = 2; extensions 100 to 200; }
     enum E { A = 0; } extend M { optional int32 my_mark = 100; }`)

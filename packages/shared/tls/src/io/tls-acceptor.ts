@@ -5,30 +5,33 @@ import { subjectName } from '../subject-name.ts'
 import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
-/** How long a client may take until it has sent its first bytes, and again for the handshake. */
+/** Timeout for a client's first bytes, and separately for the handshake. */
 const HANDSHAKE_MS = 30_000
 
 /** The first byte of a TLS handshake. */
 const TLS_HANDSHAKE = 0x16
 
-/** What becomes of a connection. */
+/** Callbacks for the outcome of a handshake. */
 export interface TlsOutcome {
-  /** The client speaks over this socket. `user`: whom its certificate names; undefined = it has shown none. */
+  /**
+   * Called with the TLS socket. `user` is the principal of the client certificate, or undefined if the client presented
+   * none.
+   */
   readonly secured: (socket: TLSSocket, user: string | undefined) => void
-  /** The connection is closed. */
+  /** Called when the handshake fails. The connection is closed. */
   readonly refused: (refusal: TlsRefusal) => void
 }
 
-/** Does the TLS handshake with clients that have connected over TCP. */
+/** Performs the TLS handshake with clients that have connected over TCP. */
 export class TlsAcceptor {
   readonly #tls: ListenerTls
   readonly #server: Server
-  /** TCP connections before the end of the handshake. */
+  /** TCP connections that have not completed the handshake. */
   readonly #handshaking = new Set<Socket>()
-  /** By TCP connection. Node tells of some failures only after it is closed. */
+  /** Callbacks by TCP connection. Node reports some failures only after the connection has closed. */
   readonly #outcomes = new WeakMap<Socket, TlsOutcome>()
 
-  /** `protocols`: what clients may speak over TLS, by the names that they ask for (ALPN); default: they need not ask. */
+  /** `protocols` lists the ALPN protocols that clients may request. By default, ALPN is not used. */
   constructor(tls: ListenerTls, { protocols }: { readonly protocols?: string[] } = {}) {
     this.#tls = tls
     const { clientAuth } = tls
@@ -37,7 +40,7 @@ export class TlsAcceptor {
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
       handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
-      // A client without a certificate is told so by TLS itself. One with a bad certificate is refused in any case.
+      // TLS itself notifies a client that has no certificate. A client with an invalid certificate is always rejected.
       rejectUnauthorized: clientAuth === 'required'
     })
     allowPartialChains(this.#server, tls.parameters)
@@ -52,7 +55,9 @@ export class TlsAcceptor {
     })
   }
 
-  /** Waits for the first bytes of a client. `clearText`: what to say of one that does not begin with TLS. */
+  /**
+   * Waits for the client's first bytes. `clearText` describes the rejection of a client that does not start with TLS.
+   */
   accept(socket: Socket, outcome: TlsOutcome, clearText: (first: Buffer) => TlsRefusal): void {
     this.#watch(socket)
     const giveUp = (): void => void socket.destroy()
@@ -62,7 +67,7 @@ export class TlsAcceptor {
       socket.pause()
       if (first[0] === TLS_HANDSHAKE) {
         socket.unshift(first)
-        this.#shakeHands(socket, outcome)
+        this.#handshake(socket, outcome)
         return
       }
       outcome.refused(clearText(first))
@@ -70,32 +75,32 @@ export class TlsAcceptor {
     })
   }
 
-  /** For a client that is known to begin with TLS. All of its bytes are still to be read. */
+  /** Starts the handshake with a client that is known to use TLS. None of its bytes may have been consumed. */
   secure(socket: Socket, outcome: TlsOutcome): void {
     this.#watch(socket)
-    this.#shakeHands(socket, outcome)
+    this.#handshake(socket, outcome)
   }
 
-  /** Closes the connections whose handshake is not over. */
+  /** Closes all connections that are still in the handshake. */
   close(): void {
     for (const socket of this.#handshaking) socket.destroy()
   }
 
-  /** Health checks connect and leave without a byte: that is no failure. */
+  /** Health checks connect and disconnect without sending data, which is not a failure. */
   #watch(socket: Socket): void {
     this.#handshaking.add(socket)
     socket.once('close', () => this.#handshaking.delete(socket))
     socket.on('error', () => {})
   }
 
-  #shakeHands(socket: Socket, outcome: TlsOutcome): void {
+  #handshake(socket: Socket, outcome: TlsOutcome): void {
     this.#outcomes.set(socket, outcome)
     this.#server.emit('connection', socket)
   }
 
   #identify(socket: TLSSocket): void {
     const outcome = this.#take(socket)
-    // It was closed in the meantime.
+    // The connection was closed in the meantime.
     if (outcome === undefined) return
     const refuse = (refusal: TlsRefusal): void => {
       outcome.refused(refusal)
@@ -114,9 +119,10 @@ export class TlsAcceptor {
     outcome.secured(socket, user.value)
   }
 
-  /** What waits for the handshake of a connection, once. */
+  /** Removes and returns the callbacks that are waiting for a connection's handshake. */
   #take(socket: TLSSocket): TlsOutcome | undefined {
-    // The only way from a TLS connection to the TCP connection below it: Node forgets the address of one that has failed.
+    // `_parent` is the only way to find the underlying TCP connection, because Node drops the address of a failed
+    // socket.
     const { _parent: below } = socket as unknown as { readonly _parent: Socket }
     const outcome = this.#outcomes.get(below)
     this.#outcomes.delete(below)

@@ -1,7 +1,7 @@
 import { createSecureContext } from 'node:tls'
 import type { TlsParameters } from '../tls-parameters.ts'
 
-/** Throws OpenSSL's error when it cannot speak TLS with them. */
+/** Throws OpenSSL's error if the parameters are unusable. */
 export function tryParameters(parameters: TlsParameters): void {
   createSecureContext(parameters)
 }

@@ -94,17 +94,17 @@ export function withReplicaLinkCuts(faults: FaultRates, random: SeededRandom): F
 }
 
 /** Of a cluster where partitions move to other brokers. */
-export function withStruckMoves(faults: FaultRates, random: SeededRandom): FaultRates {
+export function withMoveFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
 }
 
 /** Of a cluster with share groups. */
-export function withStruckQueues(faults: FaultRates, random: SeededRandom): FaultRates {
+export function withQueueFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
 }
 
 /** Of a cluster with a bucket. */
-export function withTroubledTier(faults: FaultRates, random: SeededRandom): FaultRates {
+export function withTierFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   const rates = (['bucketFails', 'strikeTier'] as const).map((kind) => [kind, random.between(5, most[kind])] as const)
   return new Map([...faults, ...rates])
 }

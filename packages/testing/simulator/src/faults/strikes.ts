@@ -1,6 +1,6 @@
 import { brokerKeys } from '@gregor/config'
 import { queueSteps, queueTopics } from '../workloads/queues/settings.ts'
-import { bucketSteps, mishaps } from '../world/sim-bucket.ts'
+import { bucketSteps, bucketFaults } from '../world/sim-bucket.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 import type { SimNode } from '../world/sim-node.ts'
 import type { SeededRandom } from '../world/random.ts'
@@ -10,7 +10,7 @@ import type { FaultKind } from './rates.ts'
 import type { Steps } from './steps.ts'
 import { swapAddresses } from './swap-addresses.ts'
 
-export interface Strike {
+export interface FaultContext {
   readonly cluster: SimCluster
   readonly random: SeededRandom
   readonly steps: Steps
@@ -19,14 +19,14 @@ export interface Strike {
 }
 
 /** One piece of trouble. False = there was nothing that it could strike. */
-export function strike(kind: FaultKind, context: Strike): boolean {
+export function strike(kind: FaultKind, context: FaultContext): boolean {
   const struck = strikes[kind](context)
   if (struck) context.cluster.note(`trouble: ${kind}`)
   if (struck && kind !== 'slow') context.cluster.onlySlow = false
   return struck
 }
 
-const strikes: Record<FaultKind, (context: Strike) => boolean> = {
+const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   kill: (context) => withNode(context, up(context), (node) => killAndBoot(context, node)),
   killLeader: (context) => withNode(context, leaders(context), (node) => killAndBoot(context, node)),
   killController: (context) => withNode(context, controllers(context), (node) => killAndBoot(context, node)),
@@ -200,9 +200,9 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
     return true
   },
   bucketFails: ({ cluster: { bucket }, random, later }) => {
-    const mishap = random.pick(mishaps)!
-    bucket.trouble.set(mishap, mishap === 'away' ? 1 : random.between(0.2, 1))
-    later(random.skewed(300, 5_000), () => bucket.trouble.delete(mishap))
+    const fault = random.pick(bucketFaults)!
+    bucket.trouble.set(fault, fault === 'away' ? 1 : random.between(0.2, 1))
+    later(random.skewed(300, 5_000), () => bucket.trouble.delete(fault))
     return true
   },
   strikeTier: (context) => {
@@ -220,7 +220,7 @@ const strikes: Record<FaultKind, (context: Strike) => boolean> = {
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients still reach it, so it goes on as a leader until it learns better. */
-function cutOffFromNodes(context: Strike, node: SimNode): void {
+function cutOffFromNodes(context: FaultContext, node: SimNode): void {
   const others = context.cluster.nodes.filter((other) => other !== node)
   cutFor(
     context,
@@ -229,7 +229,7 @@ function cutOffFromNodes(context: Strike, node: SimNode): void {
 }
 
 /** Waits for a partition that moves, and then for any step of the move. Tells who takes part in it, and who decides on it. */
-function whenMoving(context: Strike, act: (nodes: readonly SimNode[]) => void): void {
+function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => void): void {
   const { cluster, random, later } = context
   const look = (looksLeft: number): void =>
     later(2, () => {
@@ -244,16 +244,16 @@ function whenMoving(context: Strike, act: (nodes: readonly SimNode[]) => void): 
   look(1_000)
 }
 
-function up({ cluster }: Strike): SimNode[] {
+function up({ cluster }: FaultContext): SimNode[] {
   return cluster.nodes.filter((node) => node.running !== undefined)
 }
 
-function controllers({ cluster }: Strike): SimNode[] {
+function controllers({ cluster }: FaultContext): SimNode[] {
   return cluster.nodes.filter((node) => node.running?.controller.isActive === true)
 }
 
 /** Of one topic, or of any. */
-function leaders(context: Strike, topic?: string): SimNode[] {
+function leaders(context: FaultContext, topic?: string): SimNode[] {
   const image = up(context)[0]?.running?.controller.image
   const leading = new Set<number>()
   for (const { name, partitions } of image?.topics.values() ?? []) {
@@ -262,7 +262,7 @@ function leaders(context: Strike, topic?: string): SimNode[] {
   return up(context).filter(({ id }) => leading.has(id))
 }
 
-function withNode({ random }: Strike, nodes: readonly SimNode[], act: (node: SimNode) => void): boolean {
+function withNode({ random }: FaultContext, nodes: readonly SimNode[], act: (node: SimNode) => void): boolean {
   const node = random.pick(nodes)
   if (node !== undefined) act(node)
   return node !== undefined
@@ -272,7 +272,7 @@ function withNode({ random }: Strike, nodes: readonly SimNode[], act: (node: Sim
  * What a node knew may be lost for good on one node of a run only: a second one could take the last copy of something
  * with it, against which no replication helps.
  */
-function withLossyNode(context: Strike, act: (node: SimNode) => void): boolean {
+function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boolean {
   const { cluster } = context
   if (cluster.lossyNode === undefined) return false
   act(cluster.lossyNode)
@@ -280,7 +280,7 @@ function withLossyNode(context: Strike, act: (node: SimNode) => void): boolean {
 }
 
 /** A log whose disk failed is not eligible to lead: where another node may lose its disk, none may have such logs. */
-function disksAtRisk({ cluster }: Strike): readonly SimNode[] {
+function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }
 
@@ -288,7 +288,7 @@ function disksAtRisk({ cluster }: Strike): readonly SimNode[] {
  * The process runs for a moment now and then, as on a machine that gets busy: each pause is up to half as long again as the one
  * before.
  */
-function runSlowly({ random, later }: Strike, node: SimNode): void {
+function runSlowly({ random, later }: FaultContext, node: SimNode): void {
   const pauseMsMax = random.between(200, 2_500)
   const run = (pauseMs: number, leftMs: number): void => {
     node.thaw()
@@ -302,17 +302,17 @@ function runSlowly({ random, later }: Strike, node: SimNode): void {
   run(50, random.between(3_000, 15_000))
 }
 
-function killAndBoot(context: Strike, node: SimNode): void {
+function killAndBoot(context: FaultContext, node: SimNode): void {
   node.kill()
   bootWhenDown(context, node, context.random.skewed(100, 8_000))
 }
 
-function powerCutAndBoot(context: Strike, node: SimNode): void {
+function powerCutAndBoot(context: FaultContext, node: SimNode): void {
   node.powerCut()
   bootWhenDown(context, node, context.random.skewed(300, 8_000))
 }
 
-function bootWhenDown(context: Strike, node: SimNode, delayMs: number): void {
+function bootWhenDown(context: FaultContext, node: SimNode, delayMs: number): void {
   context.later(delayMs, () => {
     if (node.up && node.stopping) bootWhenDown(context, node, 500)
     else node.boot()
@@ -330,13 +330,13 @@ function bothWays(one: number, other: number): Way[] {
   ]
 }
 
-function twoHosts({ cluster, random }: Strike): Way {
+function twoHosts({ cluster, random }: FaultContext): Way {
   const one = random.pick(cluster.nodes)!.id
   const other = random.pick(cluster.hosts.filter((host) => host !== one))!
   return random.chance(0.5) ? [one, other] : [other, one]
 }
 
-function cutFor({ cluster, random, later }: Strike, ways: readonly Way[]): boolean {
+function cutFor({ cluster, random, later }: FaultContext, ways: readonly Way[]): boolean {
   for (const [from, to] of ways) cluster.network.cut(from, to)
   later(random.skewed(200, 15_000), () => {
     for (const [from, to] of ways) cluster.network.heal(from, to)

@@ -8,7 +8,7 @@ import { Tally } from './tally.ts'
 const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run`
 
 /** Between two signs of life of a long range. */
-const SEEDS_PER_WORD = 1_000
+const SEEDS_PER_PROGRESS_LINE = 1_000
 
 /** The command line of the simulator. Resolves with the exit code. */
 async function main(): Promise<number> {
@@ -78,7 +78,8 @@ async function many(options: {
     },
     onResult: (result) => {
       tally.add(result)
-      if (tally.seeds % SEEDS_PER_WORD === 0) console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
+      if (tally.seeds % SEEDS_PER_PROGRESS_LINE === 0)
+        console.error(`${tally.seeds} seeds, ${tally.failures} failed so far`)
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
       console.log(

@@ -10,7 +10,7 @@ import { compiledCode, root } from './compiled-code.ts'
 export function mutantProblems(mutants: readonly Mutant[]): string[] {
   const files = compiledCode()
   const problems: string[] = []
-  const folder = mkdtempSync(join(tmpdir(), 'gregor-mutants-'))
+  const directory = mkdtempSync(join(tmpdir(), 'gregor-mutants-'))
   try {
     for (const mutant of mutants) {
       const suite = mutant.outside?.suite
@@ -18,27 +18,27 @@ export function mutantProblems(mutants: readonly Mutant[]): string[] {
         problems.push(`the planted bug ${mutant.name} is assigned to ${suite}, which does not exist`)
       }
       try {
-        writeFileSync(join(folder, `${mutant.name}.js`), plant(mutant, files).code)
+        writeFileSync(join(directory, `${mutant.name}.js`), plant(mutant, files).code)
       } catch (error) {
         if (!(error instanceof MutantError)) throw error
         problems.push(error.message)
       }
     }
-    return [...problems, ...brokenCode(folder)]
+    return [...problems, ...brokenCode(directory)]
   } finally {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 }
 
 /** Planted code that cannot be loaded, or names what is not there since something was renamed. */
-function brokenCode(folder: string): string[] {
-  const config = join(folder, 'oxlint.json')
+function brokenCode(directory: string): string[] {
+  const config = join(directory, 'oxlint.json')
   const rules = { 'no-undef': 'error' }
   writeFileSync(
     config,
     JSON.stringify({ categories: { correctness: 'off' }, env: { node: true, es2024: true }, rules })
   )
-  const args = ['--config', config, '--disable-nested-config', '--format', 'unix', folder]
+  const args = ['--config', config, '--disable-nested-config', '--format', 'unix', directory]
   const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin/oxlint'), args, { encoding: 'utf8' })
-  return status === 0 ? [] : [`planted code does not compile:\n${stdout}${stderr}`.replaceAll(`${folder}/`, '')]
+  return status === 0 ? [] : [`planted code does not compile:\n${stdout}${stderr}`.replaceAll(`${directory}/`, '')]
 }

@@ -1,7 +1,7 @@
 import type { DrawOptions } from '../run/draw.ts'
 
 /** What a worker is to run: its first argument, as JSON. */
-export interface MutantOrder {
+export interface MutantTask {
   /** Undefined = the code as it is. */
   readonly mutant: string | undefined
   /** What every seed runs with. */
@@ -11,7 +11,7 @@ export interface MutantOrder {
 }
 
 /** What a worker tells: each seed before and after it runs, and what keeps it from running any. */
-export type MutantNews =
+export type MutantProgress =
   | { readonly type: 'begins'; readonly seed: number }
   | { readonly type: 'passed'; readonly seed: number }
   | { readonly type: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import type { MutantResult } from '../mutants/report.ts'
-import type { MutantNews, MutantOrder } from './mutant-messages.ts'
+import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
 export interface MutantRunOptions {
   /** Seeds to try, from 1 on. */
@@ -52,7 +52,7 @@ export class MutantRunner {
     return { mutant, outcome, seeds, foundBy: undefined, message: undefined }
   }
 
-  #passes(seed: number, forced: MutantOrder['forced']): Promise<boolean> {
+  #passes(seed: number, forced: MutantTask['forced']): Promise<boolean> {
     const run = `${seed} ${JSON.stringify(forced)}`
     const known = this.#passesClean.get(run)
     if (known !== undefined) return known
@@ -63,7 +63,7 @@ export class MutantRunner {
   }
 
   /** One worker, from its start to its end. */
-  #run(order: MutantOrder): Promise<End> {
+  #run(order: MutantTask): Promise<End> {
     const { seedMsMax } = this.#options
     const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(order)])
     return new Promise((resolve, reject) => {
@@ -75,7 +75,7 @@ export class MutantRunner {
       }
       let timer = setTimeout(giveUp, seedMsMax)
       worker.on('message', (message) => {
-        const news = message as MutantNews
+        const news = message as MutantProgress
         if (news.type === 'begins') {
           seed = news.seed
           clearTimeout(timer)

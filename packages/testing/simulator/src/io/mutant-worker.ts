@@ -4,17 +4,17 @@ import { pathToFileURL } from 'node:url'
 import { allMutants } from '../mutants/all-mutants.ts'
 import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
-import type { MutantNews, MutantOrder } from './mutant-messages.ts'
+import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
-const order = JSON.parse(process.argv[2] ?? '{}') as MutantOrder
+const order = JSON.parse(process.argv[2] ?? '{}') as MutantTask
 let seed = order.firstSeed
 
-process.on('uncaughtException', (error) => tell(failed(error.name, error.stack ?? error.message)))
+process.on('uncaughtException', (error) => notify(failed(error.name, error.stack ?? error.message)))
 try {
   await plantMutant()
   await runSeeds()
 } catch (error) {
-  tell({ type: 'unusable', message: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+  notify({ type: 'unusable', message: error instanceof Error ? (error.stack ?? error.message) : String(error) })
 }
 
 /** The file with the bug is loaded once here, so that one that cannot be loaded shows before any seed runs. */
@@ -32,20 +32,20 @@ async function plantMutant(): Promise<void> {
 async function runSeeds(): Promise<void> {
   const { runSeed } = await import('../index.ts')
   for (; seed <= order.lastSeed; seed++) {
-    tell({ type: 'begins', seed })
+    notify({ type: 'begins', seed })
     const { failure } = await runSeed(seed, order.forced)
-    if (failure !== undefined) return tell(failed(failure.invariant, failure.message))
-    tell({ type: 'passed', seed })
+    if (failure !== undefined) return notify(failed(failure.invariant, failure.message))
+    notify({ type: 'passed', seed })
   }
   process.disconnect()
 }
 
-function failed(invariant: string, message: string): MutantNews {
+function failed(invariant: string, message: string): MutantProgress {
   return { type: 'failed', seed, invariant, message }
 }
 
 /** After a failure nothing more is run. */
-function tell(news: MutantNews): void {
+function notify(news: MutantProgress): void {
   const last = news.type === 'failed' || news.type === 'unusable'
   process.send?.(news, () => {
     if (last) process.exit(0)

@@ -42,30 +42,30 @@ export class SuiteRunner {
   }
 
   /** The full name of the first test that fails; undefined when all pass. */
-  async #failedTest(order: SuiteOrder): Promise<string | undefined> {
-    const folder = await mkdtemp(join(tmpdir(), 'gregor-mutant-'))
+  async #failedTest(order: SuiteTask): Promise<string | undefined> {
+    const directory = await mkdtemp(join(tmpdir(), 'gregor-mutant-'))
     try {
-      const report = await runJest(order, folder)
+      const report = await runJest(order, directory)
       const results = report.testResults.flatMap(({ assertionResults }) => assertionResults)
       const failed = results.find(({ status }) => status === 'failed')
       if (failed !== undefined) return failed.fullName
       if (report.numPassedTests > 0) return undefined
       throw new MutantError(`${order.suite} ran no tests: ${report.testResults[0]?.message ?? 'there is no such file'}`)
     } finally {
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     }
   }
 }
 
-interface SuiteOrder {
+interface SuiteTask {
   /** The test file, from the project's root on. */
   readonly suite: string
   readonly mutant: Mutant | undefined
 }
 
-async function runJest(order: SuiteOrder, folder: string): Promise<JestReport> {
-  const config = join(folder, 'config.json')
-  const output = join(folder, 'report.json')
+async function runJest(order: SuiteTask, directory: string): Promise<JestReport> {
+  const config = join(directory, 'config.json')
+  const output = join(directory, 'report.json')
   await writeFile(config, JSON.stringify(jestConfig(order)))
   const args = ['--config', config, '--json', '--outputFile', output, '--silent']
   const nodeArgs = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', jest, ...args]
@@ -78,7 +78,7 @@ async function runJest(order: SuiteOrder, folder: string): Promise<JestReport> {
 }
 
 /** Tests are the sources; what they test is the compiled code, for mutants are written for that. */
-function jestConfig({ suite, mutant }: SuiteOrder): object {
+function jestConfig({ suite, mutant }: SuiteTask): object {
   const packageDirectory = suite.slice(0, suite.indexOf('/test/'))
   const swc = { jsc: { parser: { syntax: 'typescript' }, target: 'es2023' }, module: { type: 'es6' } }
   return {

@@ -45,7 +45,7 @@ export const brokerMutants: readonly Mutant[] = [
   },
   {
     name: 'storage-id-survives-wipe',
-    in: 'readFolderIdentities',
+    in: 'readDirectoryIdentities',
     find: 'directoryId: randomUuid(random)',
     replace: "directoryId: (randomUuid(random), 'AAAAAAAAAAAAAAAAAAAAAA')",
     breaks: 'A new log directory reuses the id of the lost directory.',

@@ -8,7 +8,7 @@ export interface CodeFile {
 }
 
 /** Where the text of a mutant is, or something of the same shape. */
-interface Place {
+interface Match {
   readonly file: CodeFile
   readonly start: number
   readonly end: number
@@ -28,30 +28,30 @@ interface Place {
  * too. Of several such places in the function the one that kept the most names is taken, and it must be one.
  */
 export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
-  const places = placesOf(mutant, files, mutant.in)
-  const kept = Math.max(...places.map((place) => place.kept))
-  const [place, ...others] = places.filter((each) => each.kept === kept)
+  const matches = matchesOf(mutant, files, mutant.in)
+  const kept = Math.max(...matches.map((place) => place.kept))
+  const [place, ...others] = matches.filter((each) => each.kept === kept)
   if (place === undefined || others.length > 0) throw new MutantError(refusal(mutant, files, others.length))
   const { file, start, end, names } = place
   return { path: file.path, code: file.code.slice(0, start) + renamed(mutant.replace, names) + file.code.slice(end) }
 }
 
 /** All places of a mutant's text, in the functions of one name or in any. */
-function placesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): Place[] {
+function matchesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): Match[] {
   const wanted = tokensOf(find)
   const names = wanted.filter(({ isName }) => isName).length
   return files.flatMap((file) => {
     if (name !== undefined && !declares(file, name)) return []
     const { tokens, declarations } = parsed(file)
     const scopes = name === undefined ? undefined : declarations.filter((declaration) => declaration.name === name)
-    const places: Place[] = []
+    const matches: Match[] = []
     for (let at = 0; at + wanted.length <= tokens.length; at++) {
       const isAround = ({ start, end }: Declaration): boolean => start <= at && at + wanted.length <= end
       if (scopes?.some(isAround) === false) continue
       const match = matched(wanted, tokens, at)
       if (match === undefined || match.kept * 2 < names) continue
       const end = tokens[at + wanted.length - 1]!.end
-      places.push({
+      matches.push({
         file,
         start: tokens[at]!.start,
         end,
@@ -59,7 +59,7 @@ function placesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): 
         ...match
       })
     }
-    return places
+    return matches
   })
 }
 
@@ -89,7 +89,7 @@ function matched(
   wanted: readonly Token[],
   tokens: readonly Token[],
   at: number
-): Pick<Place, 'names' | 'kept'> | undefined {
+): Pick<Match, 'names' | 'kept'> | undefined {
   const names = new Map<string, string>()
   let kept = 0
   for (const [index, { text, isName }] of wanted.entries()) {
@@ -120,7 +120,7 @@ function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): st
   const { name, in: where, find } = mutant
   const problem = others > 0 ? `occurs ${others + 1} times in` : 'does not occur in'
   const known = files.some((file) => declares(file, where))
-  const elsewhere = placesOf(mutant, files)
+  const elsewhere = matchesOf(mutant, files)
     .toSorted((left, right) => right.kept - left.kept)
     .slice(0, 3)
     .map(({ file, within }) => `${within} (${file.path})`)

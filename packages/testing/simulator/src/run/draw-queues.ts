@@ -1,5 +1,5 @@
 import { CompressionCodec } from '@gregor/protocol'
-import { withStruckQueues } from '../faults/rates.ts'
+import { withQueueFaults } from '../faults/rates.ts'
 import type { Backoff, GroupSettings, QueueSettings } from '../workloads/queues/settings.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
@@ -25,7 +25,7 @@ export function withQueues(draw: Draw, seed: number): Draw {
     queues: drawQueues(random, safetyMs),
     groups: { classic: false, consumer: undefined },
     transactions: undefined,
-    faults: withStruckQueues(random.chance(0.4) ? new Map() : draw.faults, random),
+    faults: withQueueFaults(random.chance(0.4) ? new Map() : draw.faults, random),
     properties: [...draw.properties, ...drawProperties(random)],
     clockErrors: draw.clockErrors.map(({ rate, wallOffsetMs }) => {
       return { rate, wallOffsetMs: wallOffsetMs * CLOCK_ERROR_SHARE }

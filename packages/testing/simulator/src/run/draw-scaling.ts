@@ -1,4 +1,4 @@
-import { withStruckMoves } from '../faults/rates.ts'
+import { withMoveFaults } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import { perfectClock } from '../world/sim-process.ts'
 import type { Draw } from './drawn.ts'
@@ -21,5 +21,5 @@ export function withScaling(draw: Draw, seed: number): Draw {
   }
   if (draw.moves !== undefined) return grown
   const drain = { brokerId: 1 + random.int(draw.nodeCount), afterMs: random.between(0, draw.safetyMs / 2) }
-  return { ...grown, drain, faults: withStruckMoves(draw.faults, random) }
+  return { ...grown, drain, faults: withMoveFaults(draw.faults, random) }
 }

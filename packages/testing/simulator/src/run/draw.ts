@@ -1,8 +1,8 @@
 import { rackAwareSelector } from '@gregor/config'
 import { MIN_INSYNC_REPLICAS_DEFAULT, type WorkloadShape } from '../types.ts'
-import type { NetworkTemper } from '../world/network.ts'
+import type { NetworkProfile } from '../world/network.ts'
 import { SeededRandom } from '../world/random.ts'
-import { type DiskTemper, mainDir, spareDir } from '../world/sim-disk.ts'
+import { type DiskProfile, mainDir, spareDir } from '../world/sim-disk.ts'
 import { type ClockError, perfectClock } from '../world/sim-process.ts'
 import { transactionTopics } from '../workloads/transactions/transactions-workload.ts'
 import {
@@ -11,7 +11,7 @@ import {
   withDescriptorShortages,
   withLogDirFailures,
   withSlowProcesses,
-  withStruckMoves
+  withMoveFaults
 } from '../faults/rates.ts'
 import { drawRestores } from '../faults/restore-backup.ts'
 import { withAddressSwaps } from '../faults/swap-addresses.ts'
@@ -31,17 +31,17 @@ export interface DrawOptions {
 /** Draws a run: most seeds have few kinds of trouble, so that each kind meets a cluster that otherwise works. */
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
-  const basic = drawTroubledRun(seed)
+  const basic = drawFaultyRun(seed)
   const troubled = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
   const local = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
   const draw = tier || hasTier(seed) ? withTier(local, seed) : local
-  if (random.chance(0.02)) return becalmed(draw, random)
+  if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
   const faults = random.chance(0.1) ? withSlowProcesses(draw.faults, random) : draw.faults
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
 /** The same cluster where everything works, but processes are slow now and then, for long enough that others would notice. */
-function becalmed(draw: Draw, random: SeededRandom): Draw {
+function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)
   // Shorter ones are the user's word that slow brokers are to be fenced.
@@ -49,7 +49,7 @@ function becalmed(draw: Draw, random: SeededRandom): Draw {
   return { ...draw, calm: true, network, faults, properties, safetyMs: 8_000, moves: undefined }
 }
 
-function drawTroubledRun(seed: number): Draw {
+function drawFaultyRun(seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5eed)
   // Of its own, so that a run with one log dir is what it would be without this.
   const dirsRandom = new SeededRandom(seed ^ 0xd125)
@@ -83,7 +83,7 @@ function drawTroubledRun(seed: number): Draw {
   }
   if (intervalMs === undefined) return { ...draw, moves: undefined }
   const disksAtRisk = draw.faults.has('wipe') || draw.faults.has('bitFlip')
-  const faults = withStruckMoves(draw.faults, new SeededRandom(seed ^ 0x30f6))
+  const faults = withMoveFaults(draw.faults, new SeededRandom(seed ^ 0x30f6))
   return { ...draw, faults, moves: { intervalMs, disksAtRisk } }
 }
 
@@ -155,7 +155,7 @@ function drawTransactionProperties(seed: number): string[] {
   ]
 }
 
-function drawNetwork(random: SeededRandom): NetworkTemper {
+function drawNetwork(random: SeededRandom): NetworkProfile {
   const trouble = (most: number): number => (random.chance(0.35) ? random.between(0, most) : 0)
   return {
     delayMs: {
@@ -169,7 +169,7 @@ function drawNetwork(random: SeededRandom): NetworkTemper {
   }
 }
 
-function drawDisk(random: SeededRandom): DiskTemper {
+function drawDisk(random: SeededRandom): DiskProfile {
   return {
     syncMs: {
       least: random.between(0.1, 2),

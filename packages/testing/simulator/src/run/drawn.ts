@@ -1,7 +1,7 @@
 import type { FaultRates } from '../faults/rates.ts'
 import type { WorkloadDraw } from '../workloads/all-workloads.ts'
-import type { NetworkTemper } from '../world/network.ts'
-import type { DiskTemper } from '../world/sim-disk.ts'
+import type { NetworkProfile } from '../world/network.ts'
+import type { DiskProfile } from '../world/sim-disk.ts'
 import type { ClockError } from '../world/sim-process.ts'
 
 /** Two nodes between which all messages take longer. */
@@ -17,8 +17,8 @@ export interface Draw extends WorkloadDraw {
   /** One more broker, which is no voter, starts this long after the faults have begun; undefined = none does. */
   readonly addedAfterMs?: number
   readonly distances?: readonly Distance[]
-  readonly network: NetworkTemper
-  readonly disk: DiskTemper
+  readonly network: NetworkProfile
+  readonly disk: DiskProfile
   readonly faults: FaultRates
   /** No trouble but slow processes. */
   readonly calm: boolean

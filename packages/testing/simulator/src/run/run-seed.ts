@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@gregor/base'
-import { drainMicrotasks, inCallback } from '../io/turn.ts'
+import { drainMicrotasks, inCallback } from '../io/microtasks.ts'
 import { allCheckers } from '../checkers/all-checkers.ts'
 import { createWorkloads, wholeShape } from '../workloads/all-workloads.ts'
 import { createTopicsWorkload } from '../workloads/topics.ts'
@@ -155,7 +155,7 @@ class Run {
     this.injector.heal()
     // By a clock that is a year behind, no job with a time would ever be due.
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
-    await cluster.run(WORK_MS, () => this.#cluster.atEase())
+    await cluster.run(WORK_MS, () => this.#cluster.isSettled())
     await cluster.run(300)
     await this.#healUnderLoad()
     const busy = (): string =>
@@ -172,7 +172,7 @@ class Run {
     await this.#until(
       'L1',
       limitsMs.heal,
-      () => this.#cluster.atEase(),
+      () => this.#cluster.isSettled(),
       () => `did not recover again: ${this.#state()}`
     )
 
@@ -182,7 +182,7 @@ class Run {
       await this.#until(
         'L1',
         limitsMs.heal,
-        () => this.#cluster.atEase(),
+        () => this.#cluster.isSettled(),
         () => `did not recover after the scrub: ${this.#state()}`
       )
     }
@@ -200,11 +200,11 @@ class Run {
       if (writing.includes(workload)) workload.stopAllButProducers!()
       else workload.stop()
     }
-    const isHealed = await cluster.run(limitsMs.heal, () => cluster.atEase())
+    const isHealed = await cluster.run(limitsMs.heal, () => cluster.isSettled())
     for (const workload of writing) workload.stop()
     if (isHealed || cluster.watch.failure !== undefined) return
     const message = `did not recover within ${limitsMs.heal / 1_000} s: ${this.#state()}`
-    const healsIdle = await cluster.run(limitsMs.idle, () => cluster.atEase())
+    const healsIdle = await cluster.run(limitsMs.idle, () => cluster.isSettled())
     cluster.watch.fail(
       healsIdle ? new Violation('L3', `while producers were writing, ${message}`) : new Violation('L1', message)
     )

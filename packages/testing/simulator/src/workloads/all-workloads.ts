@@ -10,7 +10,7 @@ import type { LogWorkloadSettings } from './log/settings.ts'
 import { type DrainSettings, DrainWorkload } from './moves/drain-workload.ts'
 import { createMovesWorkload, type MovesSettings } from './moves/moves-workload.ts'
 import { createQueuesWorkload } from './queues/queues-workload.ts'
-import { type QueueSettings, queueShape, type QueueSurroundings } from './queues/settings.ts'
+import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/settings.ts'
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
 
@@ -48,13 +48,13 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
 }
 
 /** What runs while there is trouble, when the topics of the shapes are there. */
-export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, surroundings: QueueSurroundings): Workload[] {
+export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
   if (groups.consumer !== undefined) workloads.push(createConsumerGroupsWorkload(worldOf, shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
-  if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, surroundings))
+  if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, environment))
   if (moves !== undefined) {
     const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
     if (queues !== undefined) topics.push('__share_group_state')

@@ -12,7 +12,7 @@ const SEGMENT_BYTES_SPREAD = 12 * 1024
 /** With another one than the producer's, batches wait for each other while they are compressed anew. */
 const compressionTypes = ['producer', 'producer', 'gzip', 'lz4']
 /** Tries of the final check before a topic counts as gone. */
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 const SILENCES_MAX = 10
 
 /**
@@ -135,7 +135,7 @@ class TopicsWorkload implements Workload {
 
   /** A broker that does not answer at all is somebody else's concern. */
   #checkBroker(nodeId: number): Promise<void> {
-    let triesLeft = TRIES_MAX
+    let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX
     return new Promise((resolve, reject) => {
       const look = (): void =>
@@ -144,7 +144,7 @@ class TopicsWorkload implements Workload {
           const missing = response === undefined ? undefined : this.#missing(response)
           const gone = missing?.filter((name) => this.#created.has(name))
           if (gone?.length === 0) return resolve()
-          if (triesLeft-- > 0) return this.#client.pause(look)
+          if (attemptsLeft-- > 0) return this.#client.pause(look)
           reject(
             new Violation('B9', `on node ${nodeId}, created topics are missing or have no leaders: ${gone?.join(', ')}`)
           )

@@ -36,7 +36,7 @@ export class ClientConnections {
       client,
       listener,
       handlers,
-      onOver: (over) => this.#connections.delete(over)
+      onFinished: (over) => this.#connections.delete(over)
     })
     this.#connections.add(connection)
     return connection
@@ -99,7 +99,7 @@ interface ConnectionOptions {
   readonly client: SimProcess
   readonly listener: SimListener
   readonly handlers: ClientHandlers
-  readonly onOver: (connection: Connection) => void
+  readonly onFinished: (connection: Connection) => void
 }
 
 /** One connection: frames to the broker's request pipeline and back. */
@@ -159,7 +159,7 @@ class Connection implements ClientConnection, Conversation {
   reset(): void {
     const { network, client } = this.#options
     this.#endServer()
-    network.carryInTheEnd(this.hosts[1], client, { label: 'reset', deliver: () => this.#endClient() })
+    network.carryEventually(this.hosts[1], client, { label: 'reset', deliver: () => this.#endClient() })
   }
 
   breakNow(): void {
@@ -242,7 +242,7 @@ class Connection implements ClientConnection, Conversation {
     this.#toServer.close()
     this.#toClient.close()
     this.#options.network.end(this)
-    this.#options.onOver(this)
+    this.#options.onFinished(this)
   }
 }
 

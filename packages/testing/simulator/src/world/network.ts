@@ -3,7 +3,7 @@ import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
 /** How the network of a run behaves when nothing is wrong with it. */
-export interface NetworkTemper {
+export interface NetworkProfile {
   /** One way, from quick to slow; most are quick. */
   readonly delayMs: { readonly least: number; readonly most: number }
   /** Of Raft messages, which may be lost, repeated and overtaken: connections are taken for granted elsewhere. */
@@ -39,7 +39,7 @@ const RESEND_MS = 400
 
 /** Hosts, the ways between them, and what travels on them. */
 export class SimNetwork {
-  readonly temper: NetworkTemper
+  readonly profile: NetworkProfile
   readonly #time: WorldTime
   readonly #random: SeededRandom
   readonly #routes = new Map<number, Route>()
@@ -48,10 +48,10 @@ export class SimNetwork {
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
 
-  constructor(options: { readonly time: WorldTime; readonly random: SeededRandom; readonly temper: NetworkTemper }) {
+  constructor(options: { readonly time: WorldTime; readonly random: SeededRandom; readonly profile: NetworkProfile }) {
     this.#time = options.time
     this.#random = options.random
-    this.temper = options.temper
+    this.profile = options.profile
   }
 
   get random(): SeededRandom {
@@ -68,7 +68,7 @@ export class SimNetwork {
   }
 
   delayMs(from: number, to: number): number {
-    const { least, most } = this.temper.delayMs
+    const { least, most } = this.profile.delayMs
     const { extraDelayMs, distanceMs } = this.#route(from, to)
     return this.#random.skewed(least, most) + extraDelayMs + distanceMs
   }
@@ -163,10 +163,14 @@ export class SimNetwork {
   }
 
   /** Carries a message that is sent again until it gets through, as the reset that answers each new packet. */
-  carryInTheEnd(from: number, to: SimProcess, message: { readonly label: string; readonly deliver: () => void }): void {
+  carryEventually(
+    from: number,
+    to: SimProcess,
+    message: { readonly label: string; readonly deliver: () => void }
+  ): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)
-    const again = (): void => this.carryInTheEnd(from, to, message)
+    const again = (): void => this.carryEventually(from, to, message)
     this.#time.plan({ delayMs: RESEND_MS, process: undefined, label: 'resend', run: again })
   }
 
@@ -187,7 +191,7 @@ function concerns({ hosts }: Conversation, one: number, other: number): boolean 
   return hosts.includes(one) && hosts.includes(other)
 }
 
-interface Parcel {
+interface Packet {
   readonly number: number
   readonly label: string
   readonly deliver: () => void
@@ -200,9 +204,9 @@ export class Pipe {
   readonly #network: SimNetwork
   readonly #receiver: SimProcess
   /** What came while the way was cut. */
-  readonly #waiting: Parcel[] = []
+  readonly #waiting: Packet[] = []
   /** What came before its turn. */
-  readonly #early = new Map<number, Parcel>()
+  readonly #early = new Map<number, Packet>()
   #sent = 0
   #delivered = 0
   #closed = false
@@ -220,7 +224,7 @@ export class Pipe {
 
   /** The way is open again. */
   release(): void {
-    for (const parcel of this.#waiting.splice(0)) this.#carry(parcel)
+    for (const packet of this.#waiting.splice(0)) this.#carry(packet)
   }
 
   /** What is under way is lost. */
@@ -231,23 +235,23 @@ export class Pipe {
     this.#network.closePipe(this)
   }
 
-  #carry(parcel: Parcel): void {
+  #carry(packet: Packet): void {
     const { time } = this.#network
     time.plan({
       delayMs: this.#network.delayMs(this.from, this.to),
       process: this.#receiver,
-      label: parcel.label,
-      run: () => this.#arrived(parcel)
+      label: packet.label,
+      run: () => this.#arrived(packet)
     })
   }
 
-  #arrived(parcel: Parcel): void {
+  #arrived(packet: Packet): void {
     if (this.#closed) return
     if (!this.#network.passes(this.from, this.to)) {
-      this.#waiting.push(parcel)
+      this.#waiting.push(packet)
       return
     }
-    this.#early.set(parcel.number, parcel)
+    this.#early.set(packet.number, packet)
     for (let next = this.#early.get(this.#delivered); next !== undefined; next = this.#early.get(this.#delivered)) {
       this.#early.delete(this.#delivered++)
       next.deliver()

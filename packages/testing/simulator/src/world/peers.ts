@@ -154,9 +154,9 @@ export class PeerWorld {
       network,
       label: kind,
       dialling: process,
-      accepting: server?.process ?? nobodyAt(network, to),
+      accepting: server?.process ?? unreachableError(network, to),
       ...codecs[kind],
-      windowBytes: network.temper.windowBytes,
+      windowBytes: network.profile.windowBytes,
       ...(kind === 'raft' ? { scatter: (batch, deliver) => this.#scatter(process, batch as RaftBatch, deliver) } : {})
     })
     if (process.dead) return stream
@@ -197,10 +197,13 @@ export class PeerWorld {
     deliver: (part: unknown, extraDelayMs: number | undefined) => void
   ): void {
     const { network, onRaftSent } = this.#options
-    const { random, temper } = network
+    const { random, profile } = network
     for (const message of batch) if (message.type !== 'snapshotChunk') onRaftSent(process, message)
     // An empty batch says that a snapshot has arrived; its stream is a connection like others.
-    if (batch.length === 0 || (temper.raftLoss === 0 && temper.raftDuplication === 0 && temper.raftReordering === 0)) {
+    if (
+      batch.length === 0 ||
+      (profile.raftLoss === 0 && profile.raftDuplication === 0 && profile.raftReordering === 0)
+    ) {
       deliver(batch, undefined)
       return
     }
@@ -210,9 +213,9 @@ export class PeerWorld {
         deliver([message], undefined)
         continue
       }
-      if (random.chance(temper.raftLoss)) continue
-      if (random.chance(temper.raftDuplication)) deliver([message], random.between(0, 150))
-      deliver([message], random.chance(temper.raftReordering) ? random.between(0, 80) : undefined)
+      if (random.chance(profile.raftLoss)) continue
+      if (random.chance(profile.raftDuplication)) deliver([message], random.between(0, 150))
+      deliver([message], random.chance(profile.raftReordering) ? random.between(0, 80) : undefined)
     }
   }
 
@@ -284,7 +287,7 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
 }
 
 /** Stands for the other end where nobody listens. */
-function nobodyAt({ time }: SimNetwork, host: number): SimProcess {
+function unreachableError({ time }: SimNetwork, host: number): SimProcess {
   const nobody = new SimProcess({ name: `no node at ${host}`, host, time })
   nobody.dead = true
   return nobody

@@ -69,7 +69,7 @@ export class RaftDisk {
   }
 
   /** What was lost is set aside. */
-  beginAnew(): void {
+  reinitialize(): void {
     this.#forget()
     this.losses++
   }
@@ -137,7 +137,7 @@ export class SimRaftStorage implements RaftStorage {
   async write(write: RaftWrite): Promise<void> {
     const { disk, wait, onWritten } = this.#options
     await wait(write.sync ? 'sync' : 'write')
-    if (this.#lost) disk.beginAnew()
+    if (this.#lost) disk.reinitialize()
     this.#lost = false
     const { content } = disk
     const kept = write.snapshot === undefined ? content.entries : []

@@ -15,8 +15,8 @@ import type { WorldTime } from './world-time.ts'
  * - twice: it works, and has its effect again afterwards
  * - away: it fails after a while, without an effect
  */
-export const mishaps = ['slow', 'refused', 'unanswered', 'late', 'twice', 'away'] as const
-export type Mishap = (typeof mishaps)[number]
+export const bucketFaults = ['slow', 'refused', 'unanswered', 'late', 'twice', 'away'] as const
+export type BucketFault = (typeof bucketFaults)[number]
 
 export const bucketSteps = [
   'put sent',
@@ -29,7 +29,7 @@ export const bucketSteps = [
 ] as const
 export type BucketStep = `${BucketCall['kind']} ${'sent' | 'done' | 'answered'}`
 
-const wayMs = { least: 1, most: 40, slowest: 3_000 }
+const latencyMs = { least: 1, most: 40, slowest: 3_000 }
 /** When a broker gives up a call without an answer. */
 const TIMEOUT_MS = 1_500
 
@@ -43,7 +43,7 @@ export interface SimBucketOptions {
 export class SimBucket {
   readonly objects = new Map<string, Buffer>()
   /** The share of calls that each meets at present. */
-  readonly trouble = new Map<Mishap, number>()
+  readonly trouble = new Map<BucketFault, number>()
   onStep: (step: BucketStep, nodeId: number) => void = () => {}
   readonly #options: SimBucketOptions
 
@@ -64,35 +64,37 @@ export class SimBucket {
   #carry(process: SimProcess, call: BucketCall, perform: () => () => void, fail: (error: Error) => void): void {
     const { time, random, onChange } = this.#options
     const { kind, key } = call
-    const mishap = [...this.trouble].find(([, share]) => random.chance(share))?.[0]
+    const fault = [...this.trouble].find(([, share]) => random.chance(share))?.[0]
     const sent = { key, nodeId: process.host, sentMs: time.nowMs }
-    const arrive = (delayMs: number, isLate: boolean, then: (tell: () => void) => void = () => {}): void => {
+    const arrive = (delayMs: number, isLate: boolean, then: (notify: () => void) => void = () => {}): void => {
       const run = (): void => {
         const before = this.objects.get(key)
-        const tell = perform()
+        const notify = perform()
         const bytes = this.objects.get(key)
         if (bytes !== before) onChange({ ...sent, bytes, arrivedMs: time.nowMs, isLate })
         this.onStep(`${kind} done`, process.host)
-        then(tell)
+        then(notify)
       }
       time.plan({ delayMs, process: undefined, label: `bucket ${kind}`, run })
     }
-    const answer = (delayMs: number, tell: () => void): void => {
+    const response = (delayMs: number, notify: () => void): void => {
       const run = (): void => {
-        tell()
+        notify()
         this.onStep(`${kind} answered`, process.host)
       }
       time.plan({ delayMs, process, label: 'bucket answers', run })
     }
     const way = (): number =>
-      mishap === 'slow' ? random.between(wayMs.most, wayMs.slowest) : random.skewed(wayMs.least, wayMs.most)
+      fault === 'slow'
+        ? random.between(latencyMs.most, latencyMs.slowest)
+        : random.skewed(latencyMs.least, latencyMs.most)
     const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not respond'))
     this.onStep(`${kind} sent`, process.host)
-    if (mishap === 'refused')
-      return answer(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
-    if (mishap === 'late' || mishap === 'twice') arrive(TIMEOUT_MS + random.between(1, wayMs.slowest), true)
-    if (mishap === 'late' || mishap === 'away') return answer(TIMEOUT_MS, giveUp)
-    arrive(way(), false, (tell) => (mishap === 'unanswered' ? answer(TIMEOUT_MS, giveUp) : answer(way(), tell)))
+    if (fault === 'refused')
+      return response(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
+    if (fault === 'late' || fault === 'twice') arrive(TIMEOUT_MS + random.between(1, latencyMs.slowest), true)
+    if (fault === 'late' || fault === 'away') return response(TIMEOUT_MS, giveUp)
+    arrive(way(), false, (notify) => (fault === 'unanswered' ? response(TIMEOUT_MS, giveUp) : response(way(), notify)))
   }
 }
 

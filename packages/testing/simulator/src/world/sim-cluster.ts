@@ -2,11 +2,11 @@ import type { Logger } from '@gregor/base'
 import type { RunningNode } from '@gregor/server/node'
 import { type ClientWorld, type ObservedCluster, rackOf } from '../types.ts'
 import { ClientConnections } from './client-connections.ts'
-import { SimNetwork, type NetworkTemper } from './network.ts'
+import { SimNetwork, type NetworkProfile } from './network.ts'
 import { PeerWorld } from './peers.ts'
 import { SeededRandom } from './random.ts'
 import { SimBucket } from './sim-bucket.ts'
-import type { DiskTemper } from './sim-disk.ts'
+import type { DiskProfile } from './sim-disk.ts'
 import { SimNode } from './sim-node.ts'
 import { type ClockError, SimProcess } from './sim-process.ts'
 import { SimTime } from './sim-time.ts'
@@ -18,8 +18,8 @@ export interface SimClusterOptions {
   readonly nodeCount: number
   /** The first so many nodes are voters, and the others only brokers; default: all. */
   readonly voterCount?: number
-  readonly network: NetworkTemper
-  readonly disk: DiskTemper
+  readonly network: NetworkProfile
+  readonly disk: DiskProfile
   readonly clockError: (id: number) => ClockError
   /** Lines of server.properties beside those that name and place a node. */
   readonly properties: readonly string[]
@@ -35,7 +35,7 @@ export interface SimClusterOptions {
 
 /** Hosts of clients have ids from here on. */
 const FIRST_CLIENT_HOST = 900
-const EVENTS_PER_LOOK = 16
+const EVENTS_PER_CHECK = 16
 
 /** Machines, network, time and those who watch. */
 export class SimCluster implements ObservedCluster {
@@ -76,7 +76,7 @@ export class SimCluster implements ObservedCluster {
         if (node !== undefined) this.watch.afterEvent(node)
       }
     })
-    this.network = new SimNetwork({ time: this.time, random: this.random.fork(), temper: options.network })
+    this.network = new SimNetwork({ time: this.time, random: this.random.fork(), profile: options.network })
     const peers = new PeerWorld({
       network: this.network,
       onRaftSent: ({ host }, message) => this.watch.raftSent(this.node(host), message)
@@ -88,7 +88,7 @@ export class SimCluster implements ObservedCluster {
       onChange: (change) => this.watch.bucketChanged(change)
     })
     const voters = Array.from({ length: voterCount }, (_, index) => `${index + 1}@node${index + 1}:9093`).join(',')
-    const surroundings = {
+    const environment = {
       time: this.time,
       peers,
       bucket: this.bucket,
@@ -101,13 +101,13 @@ export class SimCluster implements ObservedCluster {
           `log.dirs=${options.logDirs.join()}`,
           ...options.properties
         ]),
-      diskTemper: options.disk,
+      diskProfile: options.disk,
       clockError: options.clockError,
       note: (text: string) => this.note(text)
     }
     this.nodes = Array.from(
       { length: nodeCount },
-      (_, index) => new SimNode(index + 1, surroundings, this.random.fork())
+      (_, index) => new SimNode(index + 1, environment, this.random.fork())
     )
     this.clock = new SimProcess({ name: 'observer', host: FIRST_CLIENT_HOST - 1, time: this.time })
   }
@@ -152,7 +152,7 @@ export class SimCluster implements ObservedCluster {
   }
 
   /** Whether every node serves, and every partition has all of its replicas in sync and has arrived where it moves to. */
-  atEase(): boolean {
+  isSettled(): boolean {
     const image = this.active?.controller.image
     if (!this.allServe || image === undefined) return false
     for (const { running } of this.nodes) {
@@ -177,7 +177,7 @@ export class SimCluster implements ObservedCluster {
   /** Runs until `done`, a failure, or the end of the time. `done` is looked at now and then. */
   async run(forMs: number, done: () => boolean = () => false): Promise<boolean> {
     let events = 0
-    const lookNow = (): boolean => events++ % EVENTS_PER_LOOK === 0 && done()
+    const lookNow = (): boolean => events++ % EVENTS_PER_CHECK === 0 && done()
     await this.time.run(this.time.nowMs + forMs, () => this.watch.failure !== undefined || lookNow())
     return this.watch.failure === undefined && done()
   }

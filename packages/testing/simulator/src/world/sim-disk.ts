@@ -6,7 +6,7 @@ import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
 /** How long the operations of a disk take. Most are quick. */
-export interface DiskTemper {
+export interface DiskProfile {
   readonly syncMs: { readonly least: number; readonly most: number }
   readonly writeMs: { readonly least: number; readonly most: number }
 }
@@ -58,12 +58,12 @@ export class SimDisk {
   shortages = 0
   readonly #time: WorldTime
   readonly #random: SeededRandom
-  readonly #temper: DiskTemper
+  readonly #profile: DiskProfile
 
-  constructor(options: { readonly time: WorldTime; readonly random: SeededRandom; readonly temper: DiskTemper }) {
+  constructor(options: { readonly time: WorldTime; readonly random: SeededRandom; readonly profile: DiskProfile }) {
     this.#time = options.time
     this.#random = options.random
-    this.#temper = options.temper
+    this.#profile = options.profile
   }
 
   /** From now on `process` uses it. */
@@ -148,7 +148,7 @@ export class SimDisk {
     if (errors > 0 && (kind === 'sync' || kind === 'write' || kind === 'read') && this.#random.chance(errors)) {
       throw this.#failed('EIO', path)
     }
-    const { syncMs, writeMs } = this.#temper
+    const { syncMs, writeMs } = this.#profile
     if (kind === 'sync' || kind === 'replace') {
       return this.#pass(process, kind, this.#random.skewed(syncMs.least, syncMs.most) + slowMs)
     }

@@ -7,14 +7,14 @@ import type { ClientConnections } from './client-connections.ts'
 import type { PeerWorld } from './peers.ts'
 import type { SeededRandom } from './random.ts'
 import type { SimBucket } from './sim-bucket.ts'
-import { SimDisk, type DiskTemper } from './sim-disk.ts'
+import { SimDisk, type DiskProfile } from './sim-disk.ts'
 import { type ClockError, SimProcess } from './sim-process.ts'
 import type { SimTime } from './sim-time.ts'
 import type { Watch } from './watch.ts'
 import { worldPlatform } from './world-platform.ts'
 
 /** What all nodes of a run share. */
-export interface NodeSurroundings {
+export interface NodeEnvironment {
   readonly time: SimTime
   readonly peers: PeerWorld
   readonly bucket: SimBucket
@@ -23,7 +23,7 @@ export interface NodeSurroundings {
   readonly logger: Logger
   /** The text of a node's server.properties. */
   readonly properties: (id: number) => string
-  readonly diskTemper: DiskTemper
+  readonly diskProfile: DiskProfile
   readonly clockError: (id: number) => ClockError
   /** A line for the trace. */
   readonly note: (text: string) => void
@@ -39,7 +39,7 @@ const SUPERVISE_MS = 1_000
 export class SimNode implements ObservedNode {
   readonly id: number
   readonly storage: SimDisk
-  readonly #surroundings: NodeSurroundings
+  readonly #environment: NodeEnvironment
   readonly #random: SeededRandom
   incarnation = 0
   wipes = 0
@@ -59,13 +59,13 @@ export class SimNode implements ObservedNode {
   /** The least and the most that its wall clock has been ahead, in the whole milliseconds in which it is read. */
   readonly clockRange: { leastMs: number; mostMs: number }
 
-  constructor(id: number, surroundings: NodeSurroundings, random: SeededRandom) {
+  constructor(id: number, environment: NodeEnvironment, random: SeededRandom) {
     this.id = id
-    this.#surroundings = surroundings
+    this.#environment = environment
     this.#random = random
-    const { time, diskTemper } = surroundings
-    this.storage = new SimDisk({ time, random: random.fork(), temper: diskTemper })
-    const { wallOffsetMs } = surroundings.clockError(id)
+    const { time, diskProfile } = environment
+    this.storage = new SimDisk({ time, random: random.fork(), profile: diskProfile })
+    const { wallOffsetMs } = environment.clockError(id)
     this.clockRange = { leastMs: Math.floor(wallOffsetMs), mostMs: Math.ceil(wallOffsetMs) }
   }
 
@@ -113,7 +113,7 @@ export class SimNode implements ObservedNode {
     this.incarnation++
     this.supervised = true
     this.#stopping = false
-    const { time, properties, clockError, note } = this.#surroundings
+    const { time, properties, clockError, note } = this.#environment
     const process = new SimProcess({ name: `node${this.id}`, host: this.id, time, clockError: clockError(this.id) })
     this.#process = process
     this.storage.forgetTrouble()
@@ -165,7 +165,7 @@ export class SimNode implements ObservedNode {
     const running = this.#running
     if (process === undefined || running === undefined || this.#stopping) return
     this.#stopping = true
-    this.#surroundings.note(`stop ${this.id}`)
+    this.#environment.note(`stop ${this.id}`)
     const gone = (): void => {
       if (process.dead) return
       this.#end('stopped')
@@ -176,14 +176,14 @@ export class SimNode implements ObservedNode {
     }
     running.stop().then(gone, (error: unknown) => {
       if (!this.storage.troubled)
-        this.#surroundings.watch.fail(new Violation('stop', `node ${this.id}: ${String(error)}`))
+        this.#environment.watch.fail(new Violation('stop', `node ${this.id}: ${String(error)}`))
       gone()
     })
   }
 
   /** The operator empties the disk of a node that is down; it will come back as a new one. */
   wipe(): void {
-    this.#surroundings.note(`wipe ${this.id}`)
+    this.#environment.note(`wipe ${this.id}`)
     this.wipes++
     this.storage.wipe()
     this.damaged = false
@@ -193,30 +193,30 @@ export class SimNode implements ObservedNode {
   #started(process: SimProcess, running: RunningNode): void {
     if (process.dead) return
     this.#running = running
-    this.#surroundings.watch.started(this)
+    this.#environment.watch.started(this)
   }
 
   #end(how: string): SimProcess | undefined {
     const process = this.#process
     if (process === undefined) return undefined
-    this.#surroundings.note(`${how} ${this.id}`)
+    this.#environment.note(`${how} ${this.id}`)
     process.dead = true
     this.#process = undefined
     const ran = this.#running !== undefined
     this.#running = undefined
-    if (ran) this.#surroundings.watch.stopped(this)
+    if (ran) this.#environment.watch.stopped(this)
     return process
   }
 
   #gone(process: SimProcess, hostRuns: boolean): void {
-    this.#surroundings.peers.gone(process, hostRuns)
-    this.#surroundings.clients.gone(process, hostRuns)
+    this.#environment.peers.gone(process, hostRuns)
+    this.#environment.clients.gone(process, hostRuns)
   }
 
   /** The process gives up. It may do so when its disk failed, and never otherwise. */
   #exits(process: SimProcess, error: Error): void {
     if (process.dead) return
-    const { time, watch, note } = this.#surroundings
+    const { time, watch, note } = this.#environment
     if (!this.storage.troubled)
       watch.fail(new Violation('exit', `node ${this.id} exited unexpectedly: ${error.stack ?? error.message}`))
     note(`exit ${this.id}: ${error.message}`)
@@ -232,7 +232,7 @@ export class SimNode implements ObservedNode {
   }
 
   #world(process: SimProcess): Platform {
-    const { peers, bucket, clients, logger, watch } = this.#surroundings
+    const { peers, bucket, clients, logger, watch } = this.#environment
     const platform = worldPlatform({
       process,
       disk: this.storage,

@@ -31,25 +31,25 @@ export class Watch {
   }
 
   started(node: ObservedNode): void {
-    this.#tell((checker) => checker.started?.(node))
-    node.running?.controller.onDelta((delta, image) => this.#tell((checker) => checker.applied?.(node, delta, image)))
+    this.#notify((checker) => checker.started?.(node))
+    node.running?.controller.onDelta((delta, image) => this.#notify((checker) => checker.applied?.(node, delta, image)))
   }
 
   stopped(node: ObservedNode): void {
-    this.#tell((checker) => checker.stopped?.(node))
+    this.#notify((checker) => checker.stopped?.(node))
   }
 
   raftSent(node: ObservedNode, message: RaftMessage): void {
-    this.#tell((checker) => checker.raftSent?.(node, message))
+    this.#notify((checker) => checker.raftSent?.(node, message))
   }
 
   raftWritten(node: ObservedNode, write: RaftWrite): void {
-    this.#tell((checker) => checker.raftWritten?.(node, write))
+    this.#notify((checker) => checker.raftWritten?.(node, write))
   }
 
   bucketChanged(change: BucketChange): void {
     if (this.#unseenKeys.has(change.key)) return
-    this.#tell((checker) => checker.bucketChanged?.(change))
+    this.#notify((checker) => checker.bucketChanged?.(change))
   }
 
   /** By far the most frequent. */
@@ -73,10 +73,10 @@ export class Watch {
     }
   }
 
-  #tell(tell: (checker: Checker) => void): void {
+  #notify(notify: (checker: Checker) => void): void {
     if (this.failure !== undefined) return
     try {
-      for (const checker of this.#checkers) tell(checker)
+      for (const checker of this.#checkers) notify(checker)
     } catch (error) {
       this.fail(error)
     }

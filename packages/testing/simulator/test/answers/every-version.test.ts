@@ -41,7 +41,7 @@ interface Answer {
 }
 
 /** What each broker that lives answers. */
-async function answers(schema: ApiSchema, api: AnyApi, version: number): Promise<Answer[]> {
+async function responses(schema: ApiSchema, api: AnyApi, version: number): Promise<Answer[]> {
   const { ask } = questions[schema.name]!
   const found: Answer[] = []
   for (const [broker, client] of full.links) {
@@ -71,7 +71,7 @@ describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
     const api = await apiOf(schema)
     const filled = new Map<number, ReadonlySet<string>>()
     for (const version of versions) {
-      const given = await full.live(() => answers(schema, api, version))
+      const given = await full.live(() => responses(schema, api, version))
       const unexpected = given.flatMap(({ errors }) =>
         errors.filter((error) => !notHere.has(error) && !question.errors?.some((expected) => expected === error))
       )

@@ -98,8 +98,8 @@ class Story {
   }
 }
 
-function ends(tell: (story: Story) => void, ...configs: MetadataRecord[]): string {
-  return brokenBy(() => tell(new Story(...configs)))
+function ends(notify: (story: Story) => void, ...configs: MetadataRecord[]): string {
+  return brokenBy(() => notify(new Story(...configs)))
 }
 
 const unclean = configRecord('unclean.leader.election.enable', 'true')
@@ -204,7 +204,7 @@ describe('a partition in good order', () => {
   })
 
   test('a leader shows what is below the oldest transaction that has not ended for all', () => {
-    const tell = (story: Story): void => {
+    const notify = (story: Story): void => {
       leadsAll(story, (log) => log.append(0, 'a').appendInTransaction(0, 7).appendInTransaction(0, 8))
       story.log(1, (log) => (log.commit(3).stable = 1))
       story.logs([3, 2, 1], (log) => log.endTransaction(0, 7))
@@ -212,7 +212,7 @@ describe('a partition in good order', () => {
       story.logs([3, 2, 1], (log) => log.endTransaction(0, 8))
       story.log(1, (log) => (log.commit(5).stable = undefined))
     }
-    expect(ends(tell)).toBe('none')
+    expect(ends(notify)).toBe('none')
   })
 
   test('who lost its disk begins anew', () => {
@@ -234,7 +234,7 @@ function leadsAll(story: Story, work: (log: FakeLog) => void): Story {
 }
 
 describe('the partition checker catches', () => {
-  const bad: [name: string, invariant: string, tell: (story: Story) => void][] = [
+  const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
     ['a leader that the metadata do not name', 'P1', (story) => story.leads(2, 0)],
     ['a leadership that is resumed after a restart (B1)', 'P1', (story) => story.leads(1, 0).restarts(1).leads(1, 0)],
     [
@@ -436,7 +436,7 @@ describe('the partition checker catches', () => {
     ]
   ]
 
-  test.each(bad)('%s: %s', (_name, invariant, tell) => {
-    expect(ends(tell)).toBe(invariant)
+  test.each(bad)('%s: %s', (_name, invariant, notify) => {
+    expect(ends(notify)).toBe(invariant)
   })
 })

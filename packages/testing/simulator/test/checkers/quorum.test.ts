@@ -67,8 +67,8 @@ class Story {
   }
 }
 
-function ends(tell: (story: Story) => void): string {
-  return brokenBy(() => tell(new Story()))
+function ends(notify: (story: Story) => void): string {
+  return brokenBy(() => notify(new Story()))
 }
 
 describe('a quorum in good order', () => {
@@ -124,7 +124,7 @@ describe('a quorum in good order', () => {
 })
 
 describe('the quorum checker catches', () => {
-  const bad: [name: string, invariant: string, tell: (story: Story) => void][] = [
+  const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
     ['two leaders of one term', 'R1', (story) => story.elected().becomes(2, { role: 'leader', term: 2, lastIndex: 2 })],
     [
       'a second leader that is only heard of',
@@ -233,8 +233,8 @@ describe('the quorum checker catches', () => {
     ]
   ]
 
-  test.each(bad)('%s: %s', (_name, invariant, tell) => {
-    expect(ends(tell)).toBe(invariant)
+  test.each(bad)('%s: %s', (_name, invariant, notify) => {
+    expect(ends(notify)).toBe(invariant)
   })
 })
 

@@ -1,6 +1,6 @@
 import { silentLogger } from '@gregor/base'
 import { expect, test } from '@jest/globals'
-import { drainMicrotasks, inCallback } from '../../src/io/turn.ts'
+import { drainMicrotasks, inCallback } from '../../src/io/microtasks.ts'
 import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'

@@ -48,7 +48,7 @@ async function threeAndOne(topics: readonly string[]): Promise<Stage> {
     await fill(stage, topic, Array<number>(records).fill(0))
   }
   stage.cluster.node(target).boot()
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
   return stage
 }
 
@@ -59,11 +59,11 @@ async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<voi
   await stage.pass(3_000)
   node.boot()
   const hasMoved = (): boolean => !isMoving(stage) && partitionOf(stage, 't').replicas.includes(target)
-  await stage.until(() => stage.cluster.atEase() && hasMoved(), patienceMs)
+  await stage.until(() => stage.cluster.isSettled() && hasMoved(), patienceMs)
   const { replicas, leader } = partitionOf(stage, 't')
   expect(replicas.map((id) => stage.log('t', id).logEndOffset)).toEqual([records, records, records])
-  const answers = await consume(stage, records, { node: leader })
-  expect(answers.flatMap(offsetsIn)).toEqual(Array.from({ length: records }, (_, offset) => offset))
+  const responses = await consume(stage, records, { node: leader })
+  expect(responses.flatMap(offsetsIn)).toEqual(Array.from({ length: records }, (_, offset) => offset))
 }
 
 test.each(casesOf(drainSteps))('a drain ends with all records, though the %s dies when %s', async (victim, step) => {

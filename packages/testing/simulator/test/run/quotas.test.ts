@@ -11,8 +11,8 @@ const entity = [{ entityType: 'user', entityName: null }]
 
 async function setQuota(stage: Stage, key: string, value: number): Promise<void> {
   const entries = [{ entity, ops: [{ key, value, remove: false }] }]
-  const answer = await stage.ask(AlterClientQuotasApi, { entries, validateOnly: false })
-  expect(answer!.entries).toEqual([{ entity, errorCode: 0, errorMessage: null }])
+  const response = await stage.ask(AlterClientQuotasApi, { entries, validateOnly: false })
+  expect(response!.entries).toEqual([{ entity, errorCode: 0, errorMessage: null }])
 }
 
 test('quotas limit clients also after a snapshot and a restart', async () => {
@@ -45,8 +45,8 @@ test('who has created too many partitions is refused, told for how long to wait,
   await setQuota(stage, 'controller_mutation_rate', 1)
   const create = async (name: string, numPartitions: number) => {
     const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }]
-    const answer = await stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
-    return { errorCode: answer!.topics[0]!.errorCode, throttleTimeMs: answer!.throttleTimeMs }
+    const response = await stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
+    return { errorCode: response!.topics[0]!.errorCode, throttleTimeMs: response!.throttleTimeMs }
   }
   // Eleven are allowed at once.
   expect(await create('large', 31)).toEqual({ errorCode: 0, throttleTimeMs: 0 })

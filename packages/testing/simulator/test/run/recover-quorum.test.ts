@@ -44,8 +44,8 @@ async function createOn(stage: Stage, name: string, brokerIds: number[]): Promis
     assignments: [{ partitionIndex: 0, brokerIds }],
     configs: []
   }
-  const answer = await stage.ask(CreateTopicsApi, { topics: [topic], timeoutMs: 10_000 }, { node: 2 })
-  expect(answer!.topics[0]!.errorCode).toBe(0)
+  const response = await stage.ask(CreateTopicsApi, { topics: [topic], timeoutMs: 10_000 }, { node: 2 })
+  expect(response!.topics[0]!.errorCode).toBe(0)
 }
 
 const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
@@ -68,7 +68,7 @@ async function survivorBehind(): Promise<Stage> {
 }
 
 const allVote = ({ cluster }: Stage): boolean =>
-  cluster.atEase() &&
+  cluster.isSettled() &&
   cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
 
 test.each(['were stopped', 'kept running'])(

@@ -29,7 +29,7 @@ test.each([
   const { nodes, time } = stage.cluster
   const firstStartMs = time.nowMs
   await stage.createTopic('t', {}, 3)
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
   for (const node of nodes) end(node)
   await stage.until(() => nodes.every(({ up }) => !up))
   const tookMs = await untilAcknowledged(

@@ -8,9 +8,9 @@ import { Stage } from '../support/stage.ts'
 
 /** Has the topic of groups (0) or of transactions (1) made. */
 async function findCoordinator(stage: Stage, keyType: number): Promise<void> {
-  for (let tries = 0; tries < 20; tries++) {
-    const answer = await stage.ask(FindCoordinatorApi, { keyType, coordinatorKeys: ['x'] })
-    if (answer?.coordinators[0]?.errorCode === ErrorCode.NONE) return
+  for (let attempts = 0; attempts < 20; attempts++) {
+    const response = await stage.ask(FindCoordinatorApi, { keyType, coordinatorKeys: ['x'] })
+    if (response?.coordinators[0]?.errorCode === ErrorCode.NONE) return
     await stage.pass(100)
   }
   throw new Error('there is no coordinator')
@@ -70,12 +70,12 @@ test.each([
     stage.cluster.node(replicas.find((id) => id !== leader)!).freeze()
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }]
     const topics = [{ name: 't', topicId: ZERO_TOPIC_ID, partitions }]
-    const answer = await stage.ask(
+    const response = await stage.ask(
       OffsetCommitApi,
       { groupId: 'g', memberId: '', topics },
       { node: leader, version: 8 }
     )
-    expect(answer!.topics[0]!.partitions[0]!.errorCode).toBe(code)
+    expect(response!.topics[0]!.partitions[0]!.errorCode).toBe(code)
   }
 )
 
@@ -130,7 +130,7 @@ test('log.dirs, metadata.log.dir: logs are spread over the first, and the metada
   await stage.createTopic('t')
   await stage.createTopic('u')
   const { disk } = stage.cluster.node(1)
-  const places = await Promise.all(['/a', '/b', '/m'].map((folder) => disk.list(folder)))
+  const places = await Promise.all(['/a', '/b', '/m'].map((directory) => disk.list(directory)))
   expect(places.map((names) => names.filter((name) => /^[tu]-0$/.test(name)).length)).toEqual([1, 1, 0])
   expect(places[2]).toContain('meta.properties')
 })

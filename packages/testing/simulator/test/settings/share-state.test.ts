@@ -25,10 +25,10 @@ const change = (more: Partial<StateChange>): StateChange => ({
 /** Makes a call at a node, and lets time pass until it has its answer. */
 async function call<Answer>(stage: Stage, node: number, ask: (states: ShareStates) => Promise<Answer>) {
   const startMs = stage.cluster.time.nowMs
-  let answer: Answer | undefined
-  void ask(stage.node(node).shareStates).then((given) => (answer = given))
-  await stage.until(() => answer !== undefined)
-  return { ...answer!, tookMs: stage.cluster.time.nowMs - startMs }
+  let response: Answer | undefined
+  void ask(stage.node(node).shareStates).then((given) => (response = given))
+  await stage.until(() => response !== undefined)
+  return { ...response!, tookMs: stage.cluster.time.nowMs - startMs }
 }
 
 async function keyIn(stage: Stage): Promise<SharePartitionKey> {

@@ -73,6 +73,6 @@ export class Sites {
 
   async heal(): Promise<void> {
     this.stage.cluster.network.healAll()
-    await this.stage.until(() => this.stage.cluster.atEase(), 5_000)
+    await this.stage.until(() => this.stage.cluster.isSettled(), 5_000)
   }
 }

@@ -7,7 +7,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { RunningNode } from '@gregor/server/node'
 import { Client } from '../../src/index.ts'
-import { drainMicrotasks, inCallback } from '../../src/io/turn.ts'
+import { drainMicrotasks, inCallback } from '../../src/io/microtasks.ts'
 import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { Trace } from '../../src/world/trace.ts'
 

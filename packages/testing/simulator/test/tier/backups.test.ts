@@ -82,7 +82,7 @@ test.each(['this', 'an earlier'])(
       const leader = stage.cluster.node(partitionOf(stage, 't').leader)
       leader.kill()
       leader.boot()
-      await stage.until(() => stage.cluster.atEase())
+      await stage.until(() => stage.cluster.isSettled())
     }
     stage.cluster.bucket.trouble.clear()
     await expectHistory(stage, [...early, 'a0', 'b0', 'c0'])

@@ -54,7 +54,7 @@ export async function stopAll(stage: Stage): Promise<void> {
 
 export async function startAll(stage: Stage): Promise<void> {
   for (const node of stage.cluster.nodes) node.boot()
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
 }
 
 export async function settled<Value>(stage: Stage, work: Promise<Value>): Promise<Value> {

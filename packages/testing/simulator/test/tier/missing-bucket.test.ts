@@ -27,7 +27,7 @@ test('a topic cannot be tiered while a broker runs without a bucket', async () =
   const stage = await startTiered({}, 3)
   await stage.createTopic('plain', {}, 3)
   const node = restartWithoutBucket(stage)
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
   await expect(stage.createTopic('t', tiered, 3)).rejects.toThrow(`Node ${node.id} has no bucket`)
   await expect(stage.configure('plain', tiered, ConfigResourceType.topic)).rejects.toThrow('has no bucket')
 })

@@ -104,7 +104,7 @@ describe('a fetch', () => {
     // Records that a process has written itself are read from its memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
-    await stage.until(() => stage.cluster.atEase())
+    await stage.until(() => stage.cluster.isSettled())
     const log = stage.log('t')
     const read = log.read.bind(log)
     let wasOvertaken = false
@@ -199,8 +199,8 @@ test('a share group takes its records from the bucket, and copies a dead letter 
   let shareSessionEpoch = 0
   while (taken.length < 5 && shareSessionEpoch < 20) {
     const request = { ...member, ...limits, topics: topicsWith([]), forgottenTopicsData: [] }
-    const answer = await stage.ask(ShareFetchApi, { ...request, shareSessionEpoch: shareSessionEpoch++ })
-    taken.push(...offsetsIn(answer!.responses[0]?.partitions[0]))
+    const response = await stage.ask(ShareFetchApi, { ...request, shareSessionEpoch: shareSessionEpoch++ })
+    taken.push(...offsetsIn(response!.responses[0]?.partitions[0]))
   }
   expect(taken).toEqual([0, 1, 2, 3, 4])
 

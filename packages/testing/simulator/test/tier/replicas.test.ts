@@ -24,7 +24,7 @@ import {
 async function moveTo(stage: Stage, node: number): Promise<void> {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [node] }] }]
   await stage.ask(AlterPartitionReassignmentsApi, { topics, timeoutMs: 10_000 })
-  await stage.until(() => partitionOf(stage, 't').replicas.join() === String(node) && stage.cluster.atEase())
+  await stage.until(() => partitionOf(stage, 't').replicas.join() === String(node) && stage.cluster.isSettled())
 }
 
 test('followers delete their copies of what the bucket has, and nothing while uploads fail', async () => {
@@ -64,7 +64,7 @@ test.each(['new', 'wiped'])(
       stage.cluster.node(node).kill()
       stage.cluster.node(node).wipe()
       stage.cluster.node(node).boot()
-      await stage.until(() => stage.cluster.atEase())
+      await stage.until(() => stage.cluster.isSettled())
     }
     await moveTo(stage, node)
     stage.cluster.bucket.trouble.clear()
@@ -73,9 +73,9 @@ test.each(['new', 'wiped'])(
 
     expect([await send(stage, idempotent, 1), await send(stage, idempotent, 2)]).toEqual([1, 4])
     await endTransaction(stage, open, false)
-    const answers = await consume(stage, 6, { node, isolationLevel: 1 })
-    expect(answers.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4, 5])
-    expect(answers.flatMap(({ abortedTransactions }) => abortedTransactions)).toContainEqual({
+    const responses = await consume(stage, 6, { node, isolationLevel: 1 })
+    expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4, 5])
+    expect(responses.flatMap(({ abortedTransactions }) => abortedTransactions)).toContainEqual({
       producerId: open.producerId,
       firstOffset: 2
     })
@@ -104,13 +104,13 @@ test('after an unclean election consumers read the history of the new leader, an
   await stage.pass(100)
   await write('new', next!.id)
   old!.boot()
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
 
   for (const { id: node } of [next!, old!]) {
     if (node === old!.id) await moveTo(stage, node)
-    const answers = await consume(stage, 2, { node })
-    expect(answers.flatMap(recordsIn).map(({ key }) => String(key))).toEqual(['shared', 'new'])
-    expect(answers.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 2 })
+    const responses = await consume(stage, 2, { node })
+    expect(responses.flatMap(recordsIn).map(({ key }) => String(key))).toEqual(['shared', 'new'])
+    expect(responses.at(-1)).toMatchObject({ logStartOffset: 0, highWatermark: 2 })
   }
 })
 
@@ -124,7 +124,7 @@ test('a tier is not turned on again before the only replica has heard that it wa
   await stage.pass(3_000)
   await expect(configure(tiered)).rejects.toThrow('t-0 has no leader')
   stage.cluster.node(3).boot()
-  await stage.until(() => stage.cluster.atEase())
+  await stage.until(() => stage.cluster.isSettled())
   await configure(tiered)
   await fill(stage, 't', [0])
   await stage.until(() => stage.log('t', 3).tierEndOffset === 5)
@@ -135,8 +135,10 @@ test('uploads and reads go on after a move to another log dir (KAFKA-16711)', as
   const stage = await twoTiers(await startTiered({ 'log.dirs': '/data,/more' }))
   const has = async (dir: string): Promise<boolean> => (await stage.cluster.node(1).disk.list(dir)).includes('t-0')
   const path = (await has('/data')) ? '/more' : '/data'
-  const answer = await stage.ask(AlterReplicaLogDirsApi, { dirs: [{ path, topics: [{ name: 't', partitions: [0] }] }] })
-  expect(answer!.results[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NONE)
+  const response = await stage.ask(AlterReplicaLogDirsApi, {
+    dirs: [{ path, topics: [{ name: 't', partitions: [0] }] }]
+  })
+  expect(response!.results[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NONE)
   await stage.pass(2_000)
   expect(await has(path)).toBe(true)
   await fill(stage, 't', [0, 0])

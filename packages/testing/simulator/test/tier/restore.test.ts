@@ -49,8 +49,8 @@ async function withTopic(more: Settings = {}, { nodes = 1, ageMs = 0 } = {}) {
 
 async function remove(stage: Stage, node = 1): Promise<void> {
   const topics = [{ name: 't', topicId: ZERO_TOPIC_ID }]
-  const answer = await stage.ask(DeleteTopicsApi, { topics, timeoutMs: 10_000 }, { node })
-  expect(answer!.responses[0]!.errorCode).toBe(ErrorCode.NONE)
+  const response = await stage.ask(DeleteTopicsApi, { topics, timeoutMs: 10_000 }, { node })
+  expect(response!.responses[0]!.errorCode).toBe(ErrorCode.NONE)
   await stage.pass(200)
 }
 
@@ -62,13 +62,13 @@ function undelete(stage: Stage, node = 1, more = {}): Promise<RecoveredTopic | u
 /** The offsets that a consumer of committed records gets, each with whether its record is a large one. */
 async function read(stage: Stage, from = 0): Promise<string[]> {
   const got: string[] = []
-  for (let fetchOffset = from, end = Infinity, tries = 0; fetchOffset < end && tries < 50; tries++) {
+  for (let fetchOffset = from, end = Infinity, attempts = 0; fetchOffset < end && attempts < 50; attempts++) {
     const topics = [
       { topic: 't', topicId: ZERO_TOPIC_ID, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 }] }
     ]
     const request = { replicaId: -1, maxWaitMs: 500, minBytes: 1, maxBytes: 1, isolationLevel: 1, topics }
-    const answer = await stage.ask(FetchApi, request, { node: leaderOf(stage), version: 12 })
-    const { errorCode, records, lastStableOffset } = answer!.responses[0]!.partitions[0]!
+    const response = await stage.ask(FetchApi, request, { node: leaderOf(stage), version: 12 })
+    const { errorCode, records, lastStableOffset } = response!.responses[0]!.partitions[0]!
     expect(errorCode).toBe(ErrorCode.NONE)
     end = lastStableOffset
     for (const { lastOffset } of batchesOf(records ?? Buffer.alloc(0))) {
@@ -137,7 +137,7 @@ describe('undelete', () => {
     })
     expect(await stage.produce('t', { node: leaderOf(stage) })).toBe(ErrorCode.NONE)
     stage.cluster.node(3).boot()
-    await stage.until(() => stage.cluster.atEase())
+    await stage.until(() => stage.cluster.isSettled())
     expect(stage.log('t', 3).sizeBytes).toBeLessThan(bytes)
     stage.cluster.node(leaderOf(stage)).kill()
     await stage.pass(15_000)
@@ -152,7 +152,7 @@ describe('undelete', () => {
     await stage.pass(ms)
     for (const node of stage.cluster.nodes) node.powerCut()
     for (const node of stage.cluster.nodes) node.boot()
-    await stage.until(() => stage.cluster.atEase())
+    await stage.until(() => stage.cluster.isSettled())
     expect(await stage.produce('t', { node: leaderOf(stage) })).toBe(ErrorCode.NONE)
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })

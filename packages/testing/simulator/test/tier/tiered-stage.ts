@@ -75,8 +75,8 @@ export async function fetch(
     topicId: ZERO_TOPIC_ID,
     partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }]
   }))
-  const answer = await stage.ask(FetchApi, { maxWaitMs, minBytes: 1, topics, ...more }, { node, version: 12 })
-  return answer!.responses.map(({ partitions }) => partitions[0]!)
+  const response = await stage.ask(FetchApi, { maxWaitMs, minBytes: 1, topics, ...more }, { node, version: 12 })
+  return response!.responses.map(({ partitions }) => partitions[0]!)
 }
 
 export const offsetsIn = (data: Pick<PartitionData, 'records'> | undefined): number[] =>
@@ -104,8 +104,8 @@ export async function consume(stage: Stage, end: number, fetching: Fetching = {}
 
 export async function listOffset(stage: Stage, timestamp: number, topic = 't') {
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, timestamp }] }]
-  const answer = await stage.ask(ListOffsetsApi, { replicaId: -1, topics, timeoutMs: 10_000 })
-  return answer!.topics[0]!.partitions[0]!
+  const response = await stage.ask(ListOffsetsApi, { replicaId: -1, topics, timeoutMs: 10_000 })
+  return response!.topics[0]!.partitions[0]!
 }
 
 /** Asks again while the answer has an error, as clients do while a coordinator loads. */
@@ -113,10 +113,10 @@ export async function untilDone<Answer extends { readonly errorCode: number }>(
   stage: Stage,
   ask: () => Promise<Answer | undefined>
 ): Promise<Answer> {
-  for (let tries = 1; ; tries++) {
-    const answer = await ask()
-    if (answer?.errorCode === ErrorCode.NONE) return answer
-    if (tries === 50) throw new Error(`it still fails with ${answer?.errorCode}`)
+  for (let attempts = 1; ; attempts++) {
+    const response = await ask()
+    if (response?.errorCode === ErrorCode.NONE) return response
+    if (attempts === 50) throw new Error(`it still fails with ${response?.errorCode}`)
     await stage.pass(200)
   }
 }
@@ -147,8 +147,8 @@ export async function send(stage: Stage, { transactionalId, ...id }: Producer, b
   const topicData = [{ name: 't', topicId: ZERO_TOPIC_ID, partitionData: [{ index: 0, records }] }]
   const { baseOffset } = await untilDone(stage, async () => {
     const options = { node: partitionOf(stage, 't').leader, version: 12 }
-    const answer = await stage.ask(ProduceApi, { transactionalId, acks: -1, timeoutMs: 5_000, topicData }, options)
-    return answer?.responses[0]!.partitionResponses[0]
+    const response = await stage.ask(ProduceApi, { transactionalId, acks: -1, timeoutMs: 5_000, topicData }, options)
+    return response?.responses[0]!.partitionResponses[0]
   })
   return baseOffset
 }

@@ -98,7 +98,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   async (seed) => {
     const { stage, client } = await start(seed)
     await stage.ask(FindCoordinatorApi, { keyType: 1, coordinatorKeys: ['creates the topic'] })
-    await stage.until(() => stage.cluster.atEase())
+    await stage.until(() => stage.cluster.isSettled())
     await raiseEpochs(stage)
     const workload = new MigratedWorkload(client, 3)
     await workload.runInKafka()

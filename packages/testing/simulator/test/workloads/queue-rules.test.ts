@@ -4,9 +4,12 @@ import type { GroupSettings } from '../../src/workloads/queues/settings.ts'
 import { QueueStory } from './queue-story.ts'
 
 /** The code of the rule that is broken by what is told of one job. */
-function broken(group: Partial<GroupSettings>, tell: (story: QueueStory, job: LogRecord) => void): string | undefined {
+function broken(
+  group: Partial<GroupSettings>,
+  notify: (story: QueueStory, job: LogRecord) => void
+): string | undefined {
   const story = new QueueStory(group)
-  tell(story, story.job())
+  notify(story, story.job())
   return story.broken
 }
 
@@ -64,16 +67,16 @@ describe('Q2: what is done stays done', () => {
 })
 
 describe('Q3: the delivery limit', () => {
-  const tell = (tries: readonly (readonly [count: number, leaderEpoch: number])[]) =>
+  const notify = (attempts: readonly (readonly [count: number, leaderEpoch: number])[]) =>
     broken({ deliveryLimit: 2 }, (story, job) => {
-      for (const [count, leaderEpoch] of tries) story.hangUp(story.deliver(job, { count, leaderEpoch }))
+      for (const [count, leaderEpoch] of attempts) story.disconnect(story.deliver(job, { count, leaderEpoch }))
     })
 
   // prettier-ignore
   test('each new leader may repeat one try, and no leader more', () => {
-    expect(tell([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
-    expect(tell([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
-    expect(tell([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
+    expect(notify([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
+    expect(notify([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
+    expect(notify([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
   })
 })
 
@@ -194,7 +197,7 @@ describe('Q7: times', () => {
     [200, undefined]
   ])('the third try comes %d ms after a release, with a backoff of twice 100 ms: %s', (waitMs, code) => {
     const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (story, job) => {
-      story.hangUp(story.deliver(job))
+      story.disconnect(story.deliver(job))
       story.acknowledge(story.deliver(job, { count: 2 }), 'release')
       story.nowMs += waitMs
       story.work(job, { count: 3 })

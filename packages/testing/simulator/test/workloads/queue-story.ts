@@ -4,7 +4,7 @@ import {
   type LogRecord,
   QueueHistory
 } from '../../src/workloads/queues/history.ts'
-import { judgeQueue } from '../../src/workloads/queues/rules/judge.ts'
+import { checkQueue } from '../../src/workloads/queues/rules/check-queue.ts'
 import type { ClockRange, GroupSettings } from '../../src/workloads/queues/settings.ts'
 import { Violation } from '../../src/types.ts'
 
@@ -45,14 +45,14 @@ export class QueueStory {
   /** To a worker whose session lasts. */
   deliver(record: LogRecord, more: Partial<Delivery> = {}): Delivery {
     const session = { aliveUntilMs: Infinity }
-    const fetch = { worker: 'worker', nodeId: 1, askedMs: this.nowMs++, answeredMs: this.nowMs++, session }
+    const fetch = { worker: 'worker', nodeId: 1, requestedMs: this.nowMs++, respondedMs: this.nowMs++, session }
     const delivery = { offset: record.offset, count: 1, leaderEpoch: 0, fetch, record, acknowledgements: [], ...more }
     this.history.round.deliveries.push(delivery)
     return delivery
   }
 
   /** The session of the delivery ends now. */
-  hangUp({ fetch }: Delivery): void {
+  disconnect({ fetch }: Delivery): void {
     Object.assign(fetch.session, { aliveUntilMs: this.nowMs++ })
   }
 
@@ -61,7 +61,7 @@ export class QueueStory {
     verdict: Acknowledgement['verdict'],
     outcome: Acknowledgement['outcome'] = 'confirmed'
   ) {
-    delivery.acknowledgements.push({ verdict, outcome, sentMs: this.nowMs++, answeredMs: this.nowMs++ })
+    delivery.acknowledgements.push({ verdict, outcome, sentMs: this.nowMs++, respondedMs: this.nowMs++ })
   }
 
   /** Delivered and accepted. */
@@ -85,7 +85,7 @@ export class QueueStory {
   get broken(): string | undefined {
     const { history, records } = this
     try {
-      judgeQueue({ history, records, deadLetters: [this.#letters], clocks: new Map([[1, this.clock]]) }, this.nowMs)
+      checkQueue({ history, records, deadLetters: [this.#letters], clocks: new Map([[1, this.clock]]) }, this.nowMs)
       return undefined
     } catch (error) {
       if (error instanceof Violation) return error.invariant

@@ -6,7 +6,7 @@ import { LogHistory } from '../../src/workloads/history/log-history.ts'
 import { advance, ask, startOf } from '../../src/workloads/log/read-position.ts'
 import { breaks, placed, Story } from './batches.ts'
 
-const answer = (more: Partial<PartitionData>): PartitionData => ({
+const response = (more: Partial<PartitionData>): PartitionData => ({
   partitionIndex: 0,
   errorCode: ErrorCode.NONE,
   highWatermark: 1,
@@ -24,7 +24,7 @@ const answer = (more: Partial<PartitionData>): PartitionData => ({
 function verdictOn(data: Partial<PartitionData>): unknown {
   const position = { ...startOf(new Story().history), offset: 1, leaderEpoch: 2 }
   try {
-    advance(position, ask('reader', position), answer(data))
+    advance(position, ask('reader', position), response(data))
   } catch (error) {
     return error
   }
@@ -36,7 +36,7 @@ describe('what a reader is told', () => {
     const story = new Story()
     const position = startOf(story.history)
     const records = placed(story.send('all', { records: 2 }), 0, 4)
-    advance(position, ask('reader', position), answer({ records, highWatermark: 2 }))
+    advance(position, ask('reader', position), response({ records, highWatermark: 2 }))
     expect(position).toMatchObject({ offset: 2, lastEpoch: 4 })
   })
 

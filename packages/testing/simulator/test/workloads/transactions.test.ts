@@ -8,12 +8,12 @@ import {
 import { describe, expect, test } from '@jest/globals'
 import { CommittedView } from '../../src/workloads/transactions/committed-reader.ts'
 import {
-  judgeCopy,
-  judgeLog,
-  judgeTransactions,
-  judgeView,
+  checkCopy,
+  checkLog,
+  checkTransactions,
+  checkView,
   type LogVerdict
-} from '../../src/workloads/transactions/judgement.ts'
+} from '../../src/workloads/transactions/final-checks.ts'
 import type { Transaction } from '../../src/workloads/transactions/transaction.ts'
 import { TransactionHistory } from '../../src/workloads/transactions/transaction-history.ts'
 import type { ServedItem, TransactionLog } from '../../src/workloads/transactions/transaction-log.ts'
@@ -73,12 +73,12 @@ class Story {
 
   verdict(index = 0): LogVerdict {
     const log = this.log(index)
-    return judgeLog(this.history, log, this.#items.get(log) ?? [])
+    return checkLog(this.history, log, this.#items.get(log) ?? [])
   }
 
   judge(): ReadonlySet<Transaction> {
     const verdicts = new Map([0, 1].map((index) => [this.log(index), this.verdict(index)]))
-    return judgeTransactions(this.history, verdicts)
+    return checkTransactions(this.history, verdicts)
   }
 
   #end(log: TransactionLog): number {
@@ -211,17 +211,17 @@ describe('readers of committed data (T6)', () => {
     Object.assign(new CommittedView(), { taken: new Set(taken), passedOver: new Set(passedOver) })
 
   test('take what is committed, and pass over what is aborted', () => {
-    expect(() => judgeView(story.log(0), view([0], [2]), story.verdict())).not.toThrow()
+    expect(() => checkView(story.log(0), view([0], [2]), story.verdict())).not.toThrow()
   })
 
   test('got what is aborted', () => {
-    expect(() => judgeView(story.log(0), view([0, 2], []), story.verdict())).toThrow(
+    expect(() => checkView(story.log(0), view([0, 2], []), story.verdict())).toThrow(
       expect.objectContaining(breaks('T6'))
     )
   })
 
   test('were told that what is committed is aborted', () => {
-    expect(() => judgeView(story.log(0), view([], [0]), story.verdict())).toThrow(expect.objectContaining(breaks('T6')))
+    expect(() => checkView(story.log(0), view([], [0]), story.verdict())).toThrow(expect.objectContaining(breaks('T6')))
   })
 })
 
@@ -239,7 +239,7 @@ describe('the copy (T8)', () => {
         return copy
       })
     )
-    judgeCopy(input, { committedInput: story.verdict().committed, committedTransactions, committedOffset })
+    checkCopy(input, { committedInput: story.verdict().committed, committedTransactions, committedOffset })
   }
 
   test('has each record below the committed offset once', () => {

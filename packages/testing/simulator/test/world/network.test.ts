@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { drainMicrotasks, inCallback } from '../../src/io/turn.ts'
+import { drainMicrotasks, inCallback } from '../../src/io/microtasks.ts'
 import { SimNetwork } from '../../src/world/network.ts'
 import { SeededRandom } from '../../src/world/random.ts'
 import { SimProcess } from '../../src/world/sim-process.ts'
@@ -10,7 +10,7 @@ function world() {
   const network = new SimNetwork({
     time,
     random: new SeededRandom(5),
-    temper: {
+    profile: {
       delayMs: { least: 1, most: 50 },
       raftLoss: 0,
       raftDuplication: 0,

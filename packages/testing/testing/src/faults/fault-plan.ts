@@ -6,9 +6,9 @@ import { scopesOf } from './topic-lists.ts'
 const apiNames = API_KEYS.map(({ name }) => name)
 const errorNames = Object.keys(ErrorCode).filter((name) => name !== 'NONE')
 
-/** The faults that a test plans for requests of clients. */
+/** The faults that a test injects into client requests. */
 export class FaultPlan {
-  /** In the order in which they strike. Brokers read it with each request. */
+  /** Faults in the order in which they trigger. Brokers consult this list on every request. */
   readonly faults: PlannedFault[] = []
   readonly #brokerCount: number
 
@@ -16,7 +16,7 @@ export class FaultPlan {
     this.#brokerCount = brokerCount
   }
 
-  /** Those that will still strike. */
+  /** The faults that have not finished triggering. */
   get pending(): readonly Fault[] {
     return this.faults.filter(({ left }) => left > 0)
   }

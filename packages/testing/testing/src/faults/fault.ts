@@ -1,36 +1,36 @@
 import type { ApiName, ErrorCode } from '@gregor/protocol'
 
-/** Which requests a fault strikes: the next ones that fit everything that is given. */
+/** Selects the requests that a fault affects: the next requests that match all given fields. */
 export interface FaultScope {
-  /** Only what concerns this topic; the rest of such a request is served. */
+  /** Affect only this topic. The rest of the request is handled normally. */
   readonly topic?: string
-  /** Only this partition of `topic`. */
+  /** Affect only this partition of `topic`. */
   readonly partition?: number
-  /** Only requests to this broker. */
+  /** Affect only requests to this broker. */
   readonly broker?: number
-  /** Only requests of clients with this client id. */
+  /** Affect only requests with this client id. */
   readonly clientId?: string
-  /** How many requests it strikes; default 1. */
+  /** Number of requests to affect. Defaults to 1. */
   readonly times?: number
 }
 
-/** A planned fault. */
+/** An injected fault. */
 export interface Fault {
-  /** What was planned, in words. */
+  /** A human-readable description of the fault. */
   readonly description: string
-  /** Requests that it has struck so far. */
+  /** Number of requests affected so far. */
   readonly struck: number
-  /** Requests that it will still strike. */
+  /** Number of requests still to be affected. */
   readonly left: number
-  /** It strikes no more. */
+  /** Stops the fault from affecting further requests. */
   cancel(): void
 }
 
-/** What becomes of a request that is struck. */
+/** What happens to an affected request. */
 export type Effect =
   | { readonly kind: 'error'; readonly code: ErrorCode }
   | { readonly kind: 'delay'; readonly delayMs: number }
-  /** `served`: the request takes effect, and the client does not learn of it. */
+  /** With `served`, the request takes effect but the client gets no response. */
   | { readonly kind: 'disconnect'; readonly served: boolean }
 
 export class PlannedFault implements Fault {
@@ -58,14 +58,14 @@ export class PlannedFault implements Fault {
     this.left = 0
   }
 
-  /** Whether it may strike a request of this kind. */
+  /** Whether the fault may apply to this request. */
   awaits(request: { readonly api: string; readonly broker: number; readonly clientId: string }): boolean {
     const { broker = request.broker, clientId = request.clientId } = this.scope
     return this.left > 0 && this.api === request.api && broker === request.broker && clientId === request.clientId
   }
 
-  /** False = others were quicker. */
-  strike(): boolean {
+  /** Uses up one occurrence of the fault. Returns false if concurrent requests have already used them all. */
+  trigger(): boolean {
     if (this.left === 0) return false
     this.left--
     this.struck++

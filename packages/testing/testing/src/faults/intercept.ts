@@ -11,7 +11,7 @@ import type { SimProcess } from '@gregor/simulator/world'
 import type { PlannedFault } from './fault.ts'
 import { divide, join, type Message, topicsInRequest, topicsInResponse } from './topic-lists.ts'
 
-/** A request that may be struck. */
+/** A request that faults may apply to. */
 interface Call {
   readonly api: ApiName
   readonly handler: Handler<unknown, unknown>
@@ -23,7 +23,10 @@ interface Call {
 
 type Response = Message | undefined
 
-/** Puts planned faults, and the silence of a paused process, between the clients of a broker and its handlers. */
+/**
+ * Intercepts client requests before the broker's handlers, to inject faults and to hold requests while the process is
+ * paused.
+ */
 export function interceptWith(faults: readonly PlannedFault[], process: SimProcess): InterceptRequests {
   return (apis, image) =>
     new ApiRegistry(
@@ -50,7 +53,7 @@ async function serve(call: Call, faults: readonly PlannedFault[]): Promise<Respo
   return whenAwake(call.process, await answer(call, faults))
 }
 
-/** A paused process does nothing: neither with a request, nor with an answer that it has. */
+/** A paused process neither handles requests nor sends responses that are already prepared. */
 function whenAwake<Value>(process: SimProcess, value: Value): Promise<Value> | Value {
   if (!process.frozen) return value
   return new Promise((resolve) => {
@@ -58,26 +61,26 @@ function whenAwake<Value>(process: SimProcess, value: Value): Promise<Value> | V
   })
 }
 
-/** Lets each fault strike in its turn, and the handler serve what is left. */
+/** Applies each fault in order, and passes the rest of the request to the handler. */
 async function answer(call: Call, [fault, ...others]: readonly PlannedFault[]): Promise<Response> {
   if (fault === undefined) return (await call.handler.handle(call.request, call.context)) as Response
   const next = (request: Message): Promise<Response> => answer({ ...call, request }, others)
   const responseNames = topicsInResponse(call.api)
   const isAboutTopics = fault.scope.topic !== undefined || call.api === 'Metadata'
-  if (responseNames !== undefined && isAboutTopics) return strikeResponse(call, fault, next)
-  return strikeRequest(call, fault, next)
+  if (responseNames !== undefined && isAboutTopics) return injectIntoResponse(call, fault, next)
+  return injectIntoRequest(call, fault, next)
 }
 
 type Next = (request: Message) => Promise<Response>
 
-async function strikeRequest(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
+async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = fault.scope.topic === undefined ? undefined : topicsInRequest(api)
   const { selected, others } =
     list === undefined
       ? { selected: request, others: undefined }
       : divide(request, list, { selects: fault.selects, image: call.image })
-  if (selected === undefined || !fault.strike()) return next(request)
+  if (selected === undefined || !fault.trigger()) return next(request)
   const { effect } = fault
   switch (effect.kind) {
     case 'delay':
@@ -89,7 +92,7 @@ async function strikeRequest(call: Call, fault: PlannedFault, next: Next): Promi
       const failure = failureOf(effect.code)
       const refused = handler.failed!(failure, selected, context) as Message
       if (others === undefined) return refused
-      // Some responses have one error for everything.
+      // Some responses have only a top-level error code.
       if (!Object.values(refused).some((value) => Array.isArray(value) && value.length > 0)) {
         return handler.failed!(failure, request, context) as Message
       }
@@ -99,14 +102,14 @@ async function strikeRequest(call: Call, fault: PlannedFault, next: Next): Promi
   }
 }
 
-/** For requests that may mean more topics than they name. They change nothing. */
-async function strikeResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
+/** Used for requests that can cover more topics than they list. All such requests are read-only. */
+async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = topicsInResponse(api)!
   const response = await next(request)
   if (response === undefined) return undefined
   const { selected, others } = divide(response, list, { selects: fault.selects, image: call.image })
-  if (selected === undefined || !fault.strike()) return response
+  if (selected === undefined || !fault.trigger()) return response
   const { effect } = fault
   switch (effect.kind) {
     case 'delay':
@@ -121,7 +124,7 @@ async function strikeResponse(call: Call, fault: PlannedFault, next: Next): Prom
   }
 }
 
-/** A topic of a response, as a request names it. */
+/** Converts a topic of a response to the form used in requests. */
 function asRequested(topic: Message): Message {
   const partitions = topic['partitions'] as readonly Message[]
   return { ...topic, partitions: partitions.map(({ partitionIndex }) => ({ partition: partitionIndex })) }

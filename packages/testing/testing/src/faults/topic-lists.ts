@@ -2,13 +2,13 @@ import { TopicId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { ApiName } from '@gregor/protocol'
 
-/** Where a message lists topics, and each of them its partitions. */
+/** The fields in which a message lists its topics and their partitions. */
 interface TopicList {
   readonly topics: string
   readonly partitions?: string
 }
 
-/** The requests that name topics. */
+/** The APIs whose requests list topics. */
 const inRequests: Partial<Record<ApiName, TopicList>> = {
   Produce: { topics: 'topicData', partitions: 'partitionData' },
   ListOffsets: { topics: 'topics', partitions: 'partitions' },
@@ -25,7 +25,10 @@ const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/** A request may mean topics that it does not name: all of them, or those of a fetch session. Their responses name them. */
+/**
+ * These requests can cover topics that they do not list (all topics, or a fetch session's), so the response is used
+ * instead.
+ */
 const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
@@ -42,13 +45,13 @@ export function topicsInResponse(api: ApiName): TopicList | undefined {
   return inResponses[api]
 }
 
-/** What a fault of an API can be limited to. */
+/** Returns whether a fault for this API can be limited to a topic or a partition. */
 export function scopesOf(api: ApiName): { readonly topic: boolean; readonly partition: boolean } {
   const list = inRequests[api] ?? inResponses[api]
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Divides a message by its topics and partitions. Undefined = that part has none. */
+/** Splits a message into the selected topics and partitions and the rest. A part is undefined if it would be empty. */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,
@@ -66,7 +69,7 @@ export function divide(
   return { selected: part(true), others: part(false) }
 }
 
-/** One response from two, for parts of a request: `main` with the lists of `added`. */
+/** Merges the responses to two parts of a request, by appending the lists in `added` to `main`. */
 export function join(main: Message, added: Message): Message {
   const lists = Object.entries(added).filter(([, value]) => Array.isArray(value))
   const joined = lists.map(([name, value]) => [name, joinTopics(listOf(main[name]), listOf(value))])
@@ -88,7 +91,7 @@ function joinPartitions(main: Message, added: Message): Message {
   return Object.fromEntries(lists.map(([name, value]) => [name, [...listOf(main[name]), ...listOf(value)]]))
 }
 
-/** Older versions have names, newer ones have ids. */
+/** Older API versions identify topics by name, and newer versions by id. */
 function keyOf({ name, topic, topicId }: Message): unknown {
   return name || topic || topicId
 }
@@ -102,7 +105,7 @@ function topicOf({ name, topic, topicId }: Message, image: MetadataImage): strin
   return named === '' ? (image.topics.get(TopicId(String(topicId)))?.name ?? '') : named
 }
 
-/** Partitions are objects, or only numbers. */
+/** A partition is either an object or a plain index. */
 function indexOf(partition: unknown): number {
   if (typeof partition === 'number') return partition
   const { index, partition: number, partitionIndex } = partition as Record<string, number | undefined>

@@ -1,12 +1,12 @@
 import type { PlannedEvent, SimEvent, SimProcess, WorldTime } from '@gregor/simulator/world'
 
-// Fake timers of a test framework replace the global ones later: brokers go on.
+// Capture the real timers, so that brokers keep running if a test framework installs fake timers later.
 const { clearTimeout, performance, setImmediate, setTimeout } = globalThis
 
-/** The longest delay of a timer of Node. */
+/** The maximum delay that Node's timers support. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-/** The time of this host, for brokers that run in a process of others: their timers do not keep it alive. */
+/** Real time for brokers that run inside a user's process. Their timers do not keep that process alive. */
 export class HostTime implements WorldTime {
   readonly beganAtMs = Date.now()
   readonly #beganMs = performance.now()
@@ -16,7 +16,7 @@ export class HostTime implements WorldTime {
     return performance.now() - this.#beganMs
   }
 
-  /** Timers that are set. */
+  /** Number of pending timers. */
   get planned(): number {
     return this.#timers.size
   }
@@ -37,7 +37,7 @@ export class HostTime implements WorldTime {
     this.#timers.delete(event)
   }
 
-  /** Cancels what was to happen to a process; undefined = to all of them, and to the world. */
+  /** Cancels the timers of a process, or all timers if `process` is undefined. */
   clear(process?: SimProcess): void {
     for (const event of this.#timers.keys()) {
       if (process === undefined || event.process === process) this.cancel(event)
@@ -46,7 +46,7 @@ export class HostTime implements WorldTime {
 
   #set(event: SimEvent, delayMs: number): void {
     if (delayMs <= 0) {
-      // With unref it would wait for the next event of another kind.
+      // An unref'd immediate would not run until some other event wakes the event loop.
       setImmediate(() => this.#happen(event))
       return
     }

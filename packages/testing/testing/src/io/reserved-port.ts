@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer } from 'node:net'
 
-/** A free port that is kept from other processes until it is used. */
+/** A free port that is reserved until it is needed. */
 export interface ReservedPort {
   readonly port: number
-  /** Frees it for a listener that is opened at once. */
+  /** Releases the port. The caller must listen on it immediately. */
   release(): void
 }
 

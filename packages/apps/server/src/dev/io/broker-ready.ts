@@ -5,9 +5,9 @@ import { addressText } from '@gregor/base'
 import type { LocalBrokerLayout } from '../layout.ts'
 
 /** Timeout of one request: a frozen broker accepts connections and does not answer. */
-const ANSWER_MS_MAX = 2_000
+const RESPONSE_TIMEOUT_MS = 2_000
 /** Between two requests. Answers take processor time that brokers need to become ready. */
-const ASK_AGAIN_MS = 100
+const POLL_INTERVAL_MS = 100
 
 /** Polls a broker until it is ready. Rejects with its last answer after `timeoutMs`, or when the process has ended. */
 export async function brokerReady(
@@ -22,7 +22,7 @@ export async function brokerReady(
     const answer = await ask(`http://${addressText({ host, port: adminPort })}/readyz`)
     if (answer?.ok === true) return
     if (answer !== undefined) detail = answer.text
-    await pause(ASK_AGAIN_MS)
+    await pause(POLL_INTERVAL_MS)
   }
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
 }
@@ -34,6 +34,6 @@ function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string
     const answered = (response: IncomingMessage): void => {
       text(response).then((said) => resolve({ ok: response.statusCode === 200, text: said.trim() }), none)
     }
-    get(url, { agent: false, signal: AbortSignal.timeout(ANSWER_MS_MAX) }, answered).on('error', none)
+    get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }, answered).on('error', none)
   })
 }

@@ -5,7 +5,7 @@ import type { AdminAnswer } from '../../node/admin-answers.ts'
 import type { GregorNode } from '../../node/start-node.ts'
 import { readProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
-import { Questions } from '../questions.ts'
+import { PendingRequests } from '../pending-requests.ts'
 
 /** The `gregor server` that started this process. */
 export interface Host {
@@ -30,19 +30,19 @@ export async function joinHost(): Promise<Host | undefined> {
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {
     process.once('message', (message: ToProcess) => message.type === 'start' && resolve(message))
   })
-  let questions: Questions
+  let requests: PendingRequests
   return {
     config: readProcessConfig(file, properties, configSources),
     ready: () => tell({ type: 'ready' }),
     serve: (node) => {
-      questions = new Questions(tell, (url) => node.answer(url))
+      requests = new PendingRequests(tell, (url) => node.answer(url))
       process.on('message', (message: ToProcess, socket) => {
-        if (message.type === 'ask' || message.type === 'answer') questions.take(message)
+        if (message.type === 'ask' || message.type === 'answer') requests.take(message)
         else if (message.type === 'connection' && socket) node.accept(socket as Socket, Buffer.from(message.first))
       })
     },
     // This process does not outlive the host.
-    ask: async (url) => (await questions.ask(url))!,
+    ask: async (url) => (await requests.ask(url))!,
     leave: () => {
       process.off('disconnect', abandoned)
       if (process.connected) process.disconnect()

@@ -3,7 +3,7 @@ import { asBrokerProcess, type BrokerProcess, spawnGregor } from '../../dev/io/b
 import type { AdminAnswer } from '../../node/admin-answers.ts'
 import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
-import { Questions } from '../questions.ts'
+import { PendingRequests } from '../pending-requests.ts'
 
 /** A broker process of this host. */
 export interface HostProcess extends BrokerProcess {
@@ -15,11 +15,11 @@ export interface HostProcess extends BrokerProcess {
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/** Starts a broker process that writes to the log of this one, and ends with this one. `answer`: for the whole host. */
+/** Starts a broker process that writes to the log of this one, and ends with this one. `response`: for the whole host. */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,
-  answer: (url: string) => Promise<AdminAnswer>
+  response: (url: string) => Promise<AdminAnswer>
 ): HostProcess {
   // The id is for people who look for a process with ps.
   const child = spawnGregor(['server', file, '--of-host', String(config.nodeId)], {
@@ -34,19 +34,19 @@ export function startProcess(
   const tell = (message: ToProcess): void => void child.send(message, () => {})
   tell({ type: 'start', file, properties })
   const process = asBrokerProcess(child)
-  const questions = new Questions(tell, answer)
-  void process.ended.then(() => questions.end())
+  const requests = new PendingRequests(tell, response)
+  void process.ended.then(() => requests.end())
   let isReady = false
   const ready = new Promise<void>((resolve) => {
     child.on('message', (message: FromProcess) => {
-      if (message.type !== 'ready') return questions.take(message)
+      if (message.type !== 'ready') return requests.take(message)
       isReady = true
       resolve()
     })
   })
   return Object.assign(process, {
     ready,
-    ask: async (url: string) => (child.connected ? questions.ask(url) : undefined),
+    ask: async (url: string) => (child.connected ? requests.ask(url) : undefined),
     handOver: (socket: Socket, first: Buffer) => {
       if (!isReady || !child.connected) return false
       // Destroying it here closes only the descriptor of this process.

@@ -7,7 +7,7 @@ import { claimFolders, FolderLockedError, nodeFileSystem, nodeFolderLocks } from
 import { CommandError } from '@gregor/cli/errors'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { nodeRandom } from '../../io/node-ports.ts'
-import { readFolderIdentities } from '../../node/meta-properties.ts'
+import { readDirectoryIdentities } from '../../node/meta-properties.ts'
 
 const ports = { fileSystem: nodeFileSystem, logger: silentLogger }
 
@@ -31,7 +31,7 @@ export async function withMetadataLog<Value>(
       throw error
     }
     const folders = [metadataDir]
-    const [identity] = await readFolderIdentities({ ...ports, folders, nodeId, random: nodeRandom, leaveOut })
+    const [identity] = await readDirectoryIdentities({ ...ports, folders, nodeId, random: nodeRandom, leaveOut })
     const { directoryId, sealed, quorumMember: expectExisting } = identity!
     const folder = join(directory, 'metadata')
     const storage = createLevelRaftStorage({ folder, nodeId, directoryId, sealed, expectExisting }, silentLogger)

@@ -1,7 +1,7 @@
 import { BrokerId } from '@gregor/base'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
-import { eventually } from './patience.ts'
+import { eventually } from './eventually.ts'
 
 /** Files that were removed a moment ago may be open a little longer. */
 const REMOVED_FILES_MAX = 16
@@ -39,7 +39,7 @@ export class AllHealed implements Checker {
     if (moving !== undefined) throw new Violation('P17', `${image.topics.get(moving)?.name} is still being reassigned`)
     for (const node of nodes) {
       await checkNothingLeft(node)
-      await this.#checkFolders(node, image)
+      await this.#checkDirectories(node, image)
     }
   }
 
@@ -71,7 +71,7 @@ export class AllHealed implements Checker {
   }
 
   /** Folders of partitions, open or not, that moved away. */
-  async #checkFolders({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
+  async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {
       const folders = (await disk.stat(`/${dir}`))?.folder === true ? await disk.list(`/${dir}`) : []

@@ -12,7 +12,7 @@ import {
   recordCountOf
 } from '@gregor/protocol'
 import { type Checker, type ObservedCluster, Violation } from '../../types.ts'
-import { eventually } from './patience.ts'
+import { eventually } from './eventually.ts'
 
 const READ_BYTES = 1 << 20
 

@@ -3,7 +3,7 @@ import type { TierReport } from '@gregor/tier'
 import { type BucketChange, type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
 import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
-import { eventually } from './patience.ts'
+import { eventually } from './eventually.ts'
 
 /** A leader that stays in the next epoch may hear of it so much later than the first node does. */
 const HANDOVER_MS = 500

@@ -1,5 +1,5 @@
 import { type ObservedCluster, Violation } from '../../types.ts'
-import { type HostedLog, type LogPosition, mayHaveBegunAnew, type PartitionHistory, whereOf } from './history.ts'
+import { type HostedLog, type LogPosition, mayHaveBeenRecreated, type PartitionHistory, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
@@ -36,7 +36,7 @@ export class CommittedIsDurable implements PartitionRule {
     if (!history.strict) return
     // A leader that has not heard yet that a member is counted out counts on what that one had flushed before.
     const isStale = leaderEpoch < history.state.leaderEpoch
-    const mayBeGone = (member: number): boolean => isStale && mayHaveBegunAnew(this.#cluster.node(member), history)
+    const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))
     this.#checkHolders(history, holders, { end: highWatermark, invariant: 'P5' })
   }

@@ -91,7 +91,10 @@ export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | '
  * Whether what a node had of a partition may be gone by right: its log was damaged, its log dir failed or the partition moved
  * away, and the controller counts it out, so that nobody elects it.
  */
-export function mayHaveBegunAnew({ id, damaged, lostDir }: ObservedNode, { state, left }: PartitionHistory): boolean {
+export function mayHaveBeenRecreated(
+  { id, damaged, lostDir }: ObservedNode,
+  { state, left }: PartitionHistory
+): boolean {
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 

@@ -1,5 +1,5 @@
 import { Violation } from '../../types.ts'
-import { type HostedLog, type LogPosition, mayHaveBegunAnew, whereOf } from './history.ts'
+import { type HostedLog, type LogPosition, mayHaveBeenRecreated, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
@@ -12,7 +12,7 @@ export class LogBounds implements PartitionRule {
     // An empty log has nothing to lose: it may have been about to begin anew elsewhere.
     if (left === undefined || left.durable <= left.logStart || !hosted.history.strict) return
     // One that is damaged, or in a log dir that failed, is left as a whole, when the replica does not count; it is never cut.
-    const begunAnew = hosted.logEnd === 0 && mayHaveBegunAnew(hosted.node, hosted.history)
+    const begunAnew = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)
     if (hosted.logEnd >= left.durable || begunAnew) return
     const lost = `had flushed up to ${left.durable}, but was reopened with end offset ${hosted.logEnd}`
     throw new Violation('P3', `${whereOf(hosted)} ${lost}`)

@@ -15,14 +15,14 @@ export class CommitOnMajority implements QuorumRule {
   /** How far anybody knew of commits. */
   #committed = 0
   /** How far a leader has told of commits. */
-  #told = 0
+  #reported = 0
 
   constructor(members: ReadonlyMap<number, Member>) {
     this.#members = members
   }
 
   sent(member: Member, message: RaftMessage): void {
-    if (message.type === 'append' || message.type === 'heartbeat') this.#checkTold(member, message)
+    if (message.type === 'append' || message.type === 'heartbeat') this.#checkAnnounced(member, message)
     const { node, log } = member
     if (message.type !== 'appendResponse' || message.reject || message.index <= log.lastIndex) return
     if (node.durableVote !== undefined && message.term < node.durableVote.term) return
@@ -30,7 +30,7 @@ export class CommitOnMajority implements QuorumRule {
     throw new Violation('R7', `node ${node.id} ${acknowledged}, while its disk has it up to ${log.lastIndex}`)
   }
 
-  looked(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {
+  observed(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     if (now.commitIndex <= this.#committed) return
     this.#committed = now.commitIndex
     const led = now.role === 'leader' && before?.role === 'leader' && before.term === now.term
@@ -39,9 +39,9 @@ export class CommitOnMajority implements QuorumRule {
   }
 
   /** A leader tells of a commit at once, before anybody can look at it: what is news is an entry of its own term. */
-  #checkTold({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
-    const isNews = commit > Math.max(this.#told, this.#committed)
-    this.#told = Math.max(this.#told, commit)
+  #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
+    const isNews = commit > Math.max(this.#reported, this.#committed)
+    this.#reported = Math.max(this.#reported, commit)
     const held = isNews ? log.term(commit) : undefined
     if (held === undefined || held === term) return
     const entry = `entry ${commit} of term ${held}`

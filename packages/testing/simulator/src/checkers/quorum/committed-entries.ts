@@ -14,7 +14,7 @@ export class CommittedEntries implements QuorumRule {
   /** How far a member's committed entries were compared. */
   readonly #compared = new WeakMap<Member['log'], number>()
 
-  looked(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {
+  observed(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     const becameLeader = now.role === 'leader' && (before?.role !== 'leader' || before.term !== now.term)
     if (becameLeader) this.#checkLeader(member, now)
     // In memory the end of the log may be another one than on disk already.

@@ -4,7 +4,7 @@ import type { Member, QuorumRule } from './rule.ts'
 
 /** R8: within a process term, commit index and applied index never go back, and nothing is applied before it is committed. */
 export class ForwardOnly implements QuorumRule {
-  looked({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
+  observed({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     if (now.appliedIndex > now.commitIndex) {
       const ahead = `applied ${now.appliedIndex} with commit index ${now.commitIndex}`
       throw new Violation('R8', `node ${node.id} ${ahead}`)

@@ -4,7 +4,7 @@ import type { Member, QuorumRule, Written } from './rule.ts'
 
 /** R2: a leader never overwrites or deletes entries of its own log (Raft §5.3). */
 export class LeaderAppendOnly implements QuorumRule {
-  looked({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
+  observed({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     if (before?.role !== 'leader' || now.role !== 'leader' || before.term !== now.term) return
     if (now.lastIndex >= before.lastIndex) return
     const cut = `from index ${before.lastIndex} to ${now.lastIndex}`

@@ -9,7 +9,7 @@ import type { Member, QuorumRule } from './rule.ts'
 export class OneLeaderPerTerm implements QuorumRule {
   readonly #leaders = new Map<number, { readonly id: number; readonly incarnation: number }>()
 
-  looked(member: Member, { role, term }: RaftStatus): void {
+  observed(member: Member, { role, term }: RaftStatus): void {
     if (role === 'leader') this.#claim(member, term)
   }
 

@@ -6,7 +6,7 @@ import type { Member, QuorumRule, Written } from './rule.ts'
 export class OneMembershipChange implements QuorumRule {
   #committed = 0
 
-  looked(_member: Member, { commitIndex }: RaftStatus): void {
+  observed(_member: Member, { commitIndex }: RaftStatus): void {
     if (commitIndex > this.#committed) this.#committed = commitIndex
   }
 

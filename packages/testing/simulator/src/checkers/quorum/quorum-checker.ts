@@ -19,7 +19,7 @@ interface WatchedMember extends Member {
   incarnation: number
   status: RaftStatus | undefined
   /** It has written or applied something since the last look. Nothing that rules look for changes without a write. */
-  stirred: boolean
+  isDirty: boolean
 }
 
 /** Follows what members of the metadata quorum write, say and apply, for the rules R1 to R9 and R11. */
@@ -56,29 +56,29 @@ export class QuorumChecker implements Checker {
 
   raftWritten(node: ObservedNode, write: RaftWrite): void {
     const member = this.#member(node)
-    member.stirred = true
+    member.isDirty = true
     const removed = store(member, write)
     for (const rule of this.#rules) rule.written?.(member, { write, removed })
   }
 
   applied(node: ObservedNode, _delta: MetadataDelta, { appliedIndex }: MetadataImage): void {
     const member = this.#member(node)
-    member.stirred = true
+    member.isDirty = true
     for (const rule of this.#rules) rule.applied?.(member, appliedIndex)
   }
 
   afterEvent(node: ObservedNode): void {
     const member = this.#members.get(node.id)
-    if (member?.stirred === true) this.#look(member)
+    if (member?.isDirty === true) this.#look(member)
   }
 
   #look(member: WatchedMember): void {
-    member.stirred = false
+    member.isDirty = false
     const now = member.node.running?.controller.quorumStatus
     if (now === undefined) return
     const before = member.status
     member.status = now
-    for (const rule of this.#rules) rule.looked?.(member, now, before)
+    for (const rule of this.#rules) rule.observed?.(member, now, before)
   }
 
   #member(node: ObservedNode): WatchedMember {
@@ -86,7 +86,7 @@ export class QuorumChecker implements Checker {
     const wipes = node.wipes + node.metadataLosses
     let member = this.#members.get(node.id)
     if (member === undefined) {
-      member = { node, log: new StoredLog(), wipes, incarnation, status: undefined, stirred: false }
+      member = { node, log: new StoredLog(), wipes, incarnation, status: undefined, isDirty: false }
       this.#members.set(node.id, member)
     }
     if (member.wipes !== wipes) Object.assign(member, { log: new StoredLog(), wipes })

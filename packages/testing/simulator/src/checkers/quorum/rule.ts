@@ -24,7 +24,7 @@ export interface Written {
 
 /** One invariant of the quorum. Members are looked at after each event in which they did something. */
 export interface QuorumRule {
-  looked?(member: Member, now: RaftStatus, before: RaftStatus | undefined): void
+  observed?(member: Member, now: RaftStatus, before: RaftStatus | undefined): void
   sent?(member: Member, message: RaftMessage): void
   /** The member's log has the write already. */
   written?(member: Member, written: Written): void

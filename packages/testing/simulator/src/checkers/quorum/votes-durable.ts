@@ -26,8 +26,8 @@ export class VotesDurable implements QuorumRule {
     const vote = voteIn(message)
     if (vote === undefined) return
     if (durableVote?.term === message.term && durableVote.vote !== vote) {
-      const told = `announced a vote for ${vote} in term ${message.term}`
-      throw new Violation('R6', `node ${id} ${told}, while its disk has a vote for ${durableVote.vote}`)
+      const reported = `announced a vote for ${vote} in term ${message.term}`
+      throw new Violation('R6', `node ${id} ${reported}, while its disk has a vote for ${durableVote.vote}`)
     }
     this.#noteVote(member, message.term, vote)
   }

@@ -41,9 +41,9 @@ export class ClusterView {
   }
 
   /** A leader that an error response named (KIP-951), or metadata did. */
-  hint(topic: string, partition: number, told: Leadership): void {
+  hint(topic: string, partition: number, reported: Leadership): void {
     const known = this.leadership(topic, partition)
-    if (known !== undefined && known.leaderEpoch > told.leaderEpoch) return
-    this.#leaders.set(`${topic}-${partition}`, told)
+    if (known !== undefined && known.leaderEpoch > reported.leaderEpoch) return
+    this.#leaders.set(`${topic}-${partition}`, reported)
   }
 }

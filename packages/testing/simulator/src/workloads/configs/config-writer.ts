@@ -8,7 +8,7 @@ import { checkCode } from '../history/codes.ts'
 
 const SET_OPERATION = 0
 /** Tries of the final check before a broker counts as silent, which is somebody else's concern. */
-const TRIES_MAX = 20
+const ATTEMPTS_MAX = 20
 
 /** Sets one config to 1, 2, 3 …, through any broker, one at a time. */
 export class ConfigWriter {
@@ -80,13 +80,13 @@ export class ConfigWriter {
     const { topic, key } = this.#options
     const resources = [{ resourceType: ConfigResourceType.topic, resourceName: topic, configurationKeys: [key] }]
     const message = { resources, includeSynonyms: false, includeDocumentation: false }
-    let triesLeft = TRIES_MAX
+    let attemptsLeft = ATTEMPTS_MAX
     return new Promise((resolve, reject) => {
       const look = (): void =>
         this.#client.request(nodeId, { api: DescribeConfigsApi, message }, (response) => {
           const text = response?.results[0]?.configs[0]?.value
           if (text === undefined || text === null) {
-            if (triesLeft-- === 0) return resolve()
+            if (attemptsLeft-- === 0) return resolve()
             return this.#client.pause(look)
           }
           const value = Number(text)

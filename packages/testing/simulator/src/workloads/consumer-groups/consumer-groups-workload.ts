@@ -19,8 +19,8 @@ const MEMBERS = 3
 const RESTART_MS_MAX = 1500
 /** What a group may take beyond its timeouts (C5). */
 const GRACE_MS = 5000
-const LOOK_MS = 50
-const TRIES_MAX = 200
+const POLL_INTERVAL_MS = 50
+const ATTEMPTS_MAX = 200
 
 /** A consumer group (KIP-848), some of its members static, whose members commit, come and go. */
 export function createConsumerGroupsWorkload(
@@ -87,8 +87,8 @@ class ConsumerGroupsWorkload implements Workload {
     const instanceId = place % 2 === 0 ? null : `instance-${place}`
     const member = this.#create(`consumer-${place}-${this.#started++}`, {
       instanceId,
-      lively: true,
-      onOver: () => {
+      activeMember: true,
+      onFinished: () => {
         this.#members[place] = undefined
         this.#world.scheduler.after(1 + this.#world.random.int(RESTART_MS_MAX), () => this.#begin(place))
       }
@@ -97,7 +97,10 @@ class ConsumerGroupsWorkload implements Workload {
     member.start()
   }
 
-  #create(name: string, options: { instanceId: string | null; lively: boolean; onOver: () => void }): ConsumerMember {
+  #create(
+    name: string,
+    options: { instanceId: string | null; activeMember: boolean; onFinished: () => void }
+  ): ConsumerMember {
     return new ConsumerMember(this.#world, this.#history, {
       name,
       ...options,
@@ -112,10 +115,10 @@ class ConsumerGroupsWorkload implements Workload {
   async #checkOffsets(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const history = this.#history
     for (const partition of history.partitions) {
-      for (let triesLeft = TRIES_MAX; ; triesLeft--) {
+      for (let attemptsLeft = ATTEMPTS_MAX; ; attemptsLeft--) {
         const errorCode = await readAs({ process, coordinator, history }, { partition, isFinal: true })
         if (errorCode === ErrorCode.NONE) break
-        if (triesLeft === 0) throw history.violation('C5', `the committed offset of ${partition} cannot be read`)
+        if (attemptsLeft === 0) throw history.violation('C5', `the committed offset of ${partition} cannot be read`)
         coordinator.isLost(errorCode)
         await process.pause()
       }
@@ -127,7 +130,7 @@ class ConsumerGroupsWorkload implements Workload {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs
     const members = Array.from({ length: MEMBERS }, (_, index) =>
-      this.#create(`newcomer-${index}`, { instanceId: null, lively: false, onOver: () => {} })
+      this.#create(`newcomer-${index}`, { instanceId: null, activeMember: false, onFinished: () => {} })
     )
     for (const member of members) member.start()
     while (!this.#isShared(members) || !(await this.#isStable(process, coordinator))) {
@@ -135,7 +138,7 @@ class ConsumerGroupsWorkload implements Workload {
         const seen = members.map(({ epoch, owned }) => `epoch ${epoch} with ${owned.size}`).join(', ')
         throw this.#history.violation('C5', `it is not stable within ${limitMs} ms: ${seen}`)
       }
-      await process.sleep(LOOK_MS)
+      await process.sleep(POLL_INTERVAL_MS)
     }
     await Promise.all(members.map((member) => new Promise<void>((resolve) => member.retire(resolve))))
   }

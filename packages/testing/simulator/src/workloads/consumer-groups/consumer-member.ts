@@ -18,9 +18,9 @@ export interface ConsumerMemberOptions {
   readonly rebalanceTimeoutMs: number
   readonly assignor: string | null
   /** Of a lively member: told how it ended, by itself, so that another process may take its place. */
-  readonly onOver: (how: 'left' | 'crashed' | 'fenced') => void
+  readonly onFinished: (how: 'left' | 'crashed' | 'fenced') => void
   /** Commits, goes away and crashes at random; otherwise it only stays. */
-  readonly lively: boolean
+  readonly activeMember: boolean
 }
 
 export const newCounts = () => ({
@@ -37,7 +37,7 @@ export type ConsumerCounts = ReturnType<typeof newCounts>
 /** Of 100 steps of a lively member. */
 const STEPS = { commit: 45, read: 12, staleCommit: 4, strangerCommit: 3, leave: 3, crash: 3 } as const
 const LEAVING = -1
-const LEAVING_FOR_A_WHILE = -2
+const LEAVING_TEMPORARILY = -2
 /** The coordinator's clock may run a little fast. */
 const SESSION_SHARE = 0.9
 
@@ -57,9 +57,9 @@ export class ConsumerMember implements Holder {
   ownedSinceMs = 0
   lease = { nodeId: -1, untilMs: 0 }
   /** The coordinator must be told everything: nothing is known to have reached it, or the last answer did not come. */
-  #tellsAll = true
+  #sendsAllFields = true
   /** What it has changed, and the coordinator has not confirmed to have heard of it. */
-  #tellsOwned = false
+  #sendsOwned = false
   #knownIds = new Set<string>()
   #running = false
   #onLeft: (() => void) | undefined
@@ -113,20 +113,20 @@ export class ConsumerMember implements Holder {
   async #step(): Promise<void> {
     const { random } = this.process.world
     if (this.#onLeft !== undefined) return this.#leave(LEAVING)
-    if (this.#epoch === 0 || this.#tellsAll || this.#tellsOwned) return this.#heartbeat()
+    if (this.#epoch === 0 || this.#sendsAllFields || this.#sendsOwned) return this.#heartbeat()
     await this.process.sleep(1 + random.int(2 * this.#intervalMs))
-    let left = this.#options.lively ? random.int(100) : 100
+    let left = this.#options.activeMember ? random.int(100) : 100
     const falls = (share: number): boolean => (left -= share) < 0
     if (falls(STEPS.commit)) return this.#commit()
     if (falls(STEPS.read)) return this.#read()
     if (falls(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is stale')
     if (falls(STEPS.strangerCommit))
       return this.#commit({ memberId: `${this.#memberId}-stranger` }, 'it is not a member')
-    if (falls(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_FOR_A_WHILE)
+    if (falls(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_TEMPORARILY)
     if (falls(STEPS.crash)) {
       this.#counts.consumerCrashes++
       this.kill()
-      return this.#options.onOver('crashed')
+      return this.#options.onFinished('crashed')
     }
     return this.#heartbeat()
   }
@@ -138,14 +138,14 @@ export class ConsumerMember implements Holder {
     const isNew = joins && instanceId === null && this.#memberId !== '' && !this.#knownIds.has(this.#memberId)
     if (joins) this.#counts.consumerJoins++
     this.#knownIds.add(this.#memberId)
-    const all = joins || this.#tellsAll
+    const all = joins || this.#sendsAllFields
     const message = {
       groupId,
       memberId: this.#memberId,
       memberEpoch: this.#epoch,
       instanceId,
       ...(all ? { rebalanceTimeoutMs, subscribedTopicNames: topics, serverAssignor: assignor } : {}),
-      topicPartitions: all || this.#tellsOwned ? this.#ownedByTopic() : null
+      topicPartitions: all || this.#sendsOwned ? this.#ownedByTopic() : null
     }
     const nodeId = await this.#coordinator.node()
     const sentMs = this.process.nowMs
@@ -154,8 +154,8 @@ export class ConsumerMember implements Holder {
     if (response?.errorCode !== ErrorCode.NONE) return this.#failed(response?.errorCode)
     this.#counts.consumerHeartbeats++
     this.#intervalMs = response.heartbeatIntervalMs
-    this.#tellsAll = false
-    this.#tellsOwned = false
+    this.#sendsAllFields = false
+    this.#sendsOwned = false
     // The next answer, which may never come, can ask it to give partitions up: for that it has the time of a rebalance.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
@@ -196,16 +196,16 @@ export class ConsumerMember implements Holder {
     const isSame = assigned.size === this.owned.size && partitions.every((partition) => this.owned.has(partition))
     this.owned = assigned
     if (!isSame) this.ownedSinceMs = nowMs
-    this.#tellsOwned = !isSame
+    this.#sendsOwned = !isSame
   }
 
   async #failed(errorCode: number | undefined): Promise<void> {
     const isMissing = errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH
-    this.#tellsAll = true
+    this.#sendsAllFields = true
     if (errorCode === ErrorCode.FENCED_INSTANCE_ID) {
       this.#counts.consumerFenced++
       this.kill()
-      return this.#options.onOver('fenced')
+      return this.#options.onFinished('fenced')
     }
     if (isMissing) {
       this.#counts.consumerFenced++
@@ -263,7 +263,7 @@ export class ConsumerMember implements Holder {
       await commitAs(this.#place, { identity, partition, refusedBecause: 'it has left' })
     }
     this.kill()
-    if (this.#onLeft === undefined) this.#options.onOver('left')
+    if (this.#onLeft === undefined) this.#options.onFinished('left')
     else this.#onLeft()
   }
 

@@ -6,7 +6,7 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
 import type { ConsumerGroupHistory } from './consumer-group-history.ts'
 
-export interface OffsetsPlace {
+export interface OffsetsContext {
   readonly process: ClientProcess
   readonly coordinator: CoordinatorLink
   readonly history: ConsumerGroupHistory
@@ -31,7 +31,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
  * undefined without an answer.
  */
 export async function commitAs(
-  { process, coordinator, history }: OffsetsPlace,
+  { process, coordinator, history }: OffsetsContext,
   options: {
     readonly identity: MemberIdentity
     readonly partition: string
@@ -72,7 +72,7 @@ export async function commitAs(
 
 /** Reads the committed offset of a partition and compares it; without an identity as anybody may. With `isFinal` all is healed. */
 export async function readAs(
-  { process, coordinator, history }: OffsetsPlace,
+  { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }
 ): Promise<number | undefined> {
   const { identity, partition, isFinal = false } = options

@@ -11,7 +11,7 @@ export interface CommitAttempt {
 }
 
 /** What a reader of the committed offset knew when it asked: the commits that count. */
-export interface AskedCommit {
+export interface CommitSnapshot {
   readonly nodeId: number
   readonly anywhere: CommitAttempt | undefined
   /** Of those that the node itself had acknowledged. */
@@ -47,7 +47,7 @@ export class Commits {
     if (there === undefined || isAfter(attempt, there)) this.#lastByNode.set(nodeId, attempt)
   }
 
-  ask(nodeId: number): AskedCommit {
+  ask(nodeId: number): CommitSnapshot {
     return { nodeId, anywhere: this.#last, there: this.#lastByNode.get(nodeId) }
   }
 
@@ -56,7 +56,7 @@ export class Commits {
    * may answer from the past, though not from before what it acknowledged itself. Tells whether it did so. What has been
    * read once counts as if it had been acknowledged: nobody may see a commit that can still be lost.
    */
-  read(asked: AskedCommit, offset: number): 'current' | 'stale' {
+  read(asked: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, asked.there)) throw this.#regress(offset, asked.there)
     if (!this.#mayBe(offset, asked.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]

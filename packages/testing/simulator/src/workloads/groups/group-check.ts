@@ -5,28 +5,28 @@ import type { GroupHistory } from './group-history.ts'
 import type { GroupMember } from './group-member.ts'
 import { readOffset } from './group-offsets.ts'
 
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 /** What a group may take beyond its timeouts (C5). */
 const GRACE_MS = 5000
-const LOOK_MS = 50
+const POLL_INTERVAL_MS = 50
 
 /** C3: every committed offset, read back from its coordinator. A Violation is thrown where the answer comes in. */
 export async function checkOffsets(world: ClientWorld, history: GroupHistory): Promise<void> {
   const client = new GroupClient(world, { name: `final-${history.groupId}`, groupId: history.groupId })
-  for (const partition of history.partitions) await readUntilAnswered(client, { history, partition })
+  for (const partition of history.partitions) await readWithRetries(client, { history, partition })
   client.die()
 }
 
-function readUntilAnswered(
+function readWithRetries(
   client: GroupClient,
   { history, partition }: { readonly history: GroupHistory; readonly partition: string }
 ): Promise<void> {
-  let triesLeft = TRIES_MAX
+  let attemptsLeft = ATTEMPTS_MAX
   return new Promise((resolve, reject) => {
     const ask = (): void => client.find(() => readOffset({ client, history, partition, isFinal: true }, settle))
     const settle = (errorCode: number | undefined): void => {
       if (errorCode === ErrorCode.NONE) return resolve()
-      if (triesLeft-- > 0) return client.pause(ask)
+      if (attemptsLeft-- > 0) return client.pause(ask)
       const message = `group ${history.groupId}: the committed offset of ${partition} cannot be read, code ${errorCode}`
       reject(new Violation('C5', message))
     }
@@ -53,7 +53,7 @@ export function checkStable(
         for (const member of members) member.retire(() => --left === 0 && resolve())
         return
       }
-      if (world.clock.monotonicMs() < deadlineMs) return void world.scheduler.after(LOOK_MS, look)
+      if (world.clock.monotonicMs() < deadlineMs) return void world.scheduler.after(POLL_INTERVAL_MS, look)
       const seen = members.map(({ generation, owned }) => `${generation} with ${owned.length}`).join(', ')
       const message = `group ${history.groupId} is not stable within ${settleMs + GRACE_MS} ms: ${seen}`
       reject(new Violation('C5', message))

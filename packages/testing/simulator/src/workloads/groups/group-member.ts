@@ -19,7 +19,7 @@ export interface MemberOptions {
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: number
   /** Commits, goes away and comes back at random; otherwise it only stays. */
-  readonly lively: boolean
+  readonly activeMember: boolean
 }
 
 const PROTOCOL = 'by-turns'
@@ -35,7 +35,7 @@ export class GroupMember {
   readonly #joinVersion: number
   #memberId = ''
   /** The member id of the static member's process before, once this one has its place. */
-  #ghostId = ''
+  #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []
   #running = false
@@ -82,10 +82,10 @@ export class GroupMember {
   }
 
   #find(): void {
-    this.#client.find(() => this.#goOn())
+    this.#client.find(() => this.#proceed())
   }
 
-  #goOn(): void {
+  #proceed(): void {
     if (!this.#running) return
     if (this.#generation < 0) this.#join()
     else this.#client.after(1 + this.#world.random.int(2 * this.#options.heartbeatMs), () => this.#step())
@@ -154,7 +154,7 @@ export class GroupMember {
     this.#history.assigned(generation, this.#place, this.#owned)
     this.#generation = generation
     this.counts.generations++
-    this.#goOn()
+    this.#proceed()
   }
 
   /** Goes on after an error: with the same member id or another, at this coordinator or another. */
@@ -164,7 +164,7 @@ export class GroupMember {
     if (isGone) this.#memberId = ''
     if (this.#client.isLost(errorCode)) return this.#client.pause(() => this.#find())
     this.#lose()
-    this.#client.pause(() => this.#goOn())
+    this.#client.pause(() => this.#proceed())
   }
 
   #lose(): void {
@@ -175,8 +175,8 @@ export class GroupMember {
   #step(): void {
     if (!this.#running) return
     if (this.#onLeft !== undefined) return this.#leave()
-    if (this.#ghostId !== '') return this.#commitAsGhost()
-    let left = this.#options.lively ? this.#world.random.int(100) : 100
+    if (this.#zombieId !== '') return this.#commitAsZombie()
+    let left = this.#options.activeMember ? this.#world.random.int(100) : 100
     const falls = (share: number): boolean => (left -= share) < 0
     if (falls(STEPS.commit)) return this.#commit(this.#generation)
     if (falls(STEPS.read)) return this.#read()
@@ -197,7 +197,7 @@ export class GroupMember {
       if (response !== undefined) checkCode('Heartbeat', response.errorCode, this.#options.name)
       if (response?.errorCode !== ErrorCode.NONE) return this.#failed(response?.errorCode)
       this.counts.heartbeats++
-      this.#goOn()
+      this.#proceed()
     })
   }
 
@@ -215,10 +215,10 @@ export class GroupMember {
   }
 
   /** C4: the process before does not know yet that this one has its place. */
-  #commitAsGhost(): void {
-    const ghostId = this.#ghostId
-    this.#ghostId = ''
-    this.#commit(this.#generation, ghostId)
+  #commitAsZombie(): void {
+    const zombieId = this.#zombieId
+    this.#zombieId = ''
+    this.#commit(this.#generation, zombieId)
   }
 
   #read(): void {
@@ -231,7 +231,7 @@ export class GroupMember {
   }
 
   #afterOffsets(errorCode: number | undefined): void {
-    if (errorCode === ErrorCode.NONE && this.#running) this.#goOn()
+    if (errorCode === ErrorCode.NONE && this.#running) this.#proceed()
     else this.#failed(errorCode)
   }
 
@@ -250,7 +250,7 @@ export class GroupMember {
 
   #crash(): void {
     this.counts.crashes++
-    if (this.#options.instanceId !== null) this.#ghostId = this.#memberId
+    if (this.#options.instanceId !== null) this.#zombieId = this.#memberId
     this.#client.die()
     this.#begin()
   }

@@ -7,7 +7,7 @@ import { checkCode } from '../history/codes.ts'
 import type { GroupClient } from './group-client.ts'
 import type { GroupHistory } from './group-history.ts'
 
-interface Place {
+interface OffsetsContext {
   readonly client: GroupClient
   readonly history: GroupHistory
   /** `topic-index` */
@@ -16,7 +16,7 @@ interface Place {
 
 /** Commits the next offset of a partition. `done` gets the code, undefined without an answer. */
 export function commitOffset(
-  place: Place & {
+  place: OffsetsContext & {
     readonly identity: {
       readonly generation: number
       readonly memberId: string
@@ -72,7 +72,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
 
 /** Reads the committed offset of a partition and compares it. With `isFinal` everything is healed. */
 export function readOffset(
-  { client, history, partition, isFinal = false }: Place & { readonly isFinal?: boolean },
+  { client, history, partition, isFinal = false }: OffsetsContext & { readonly isFinal?: boolean },
   done: (errorCode: number | undefined) => void
 ): void {
   const { name, index } = split(partition)
@@ -83,7 +83,7 @@ export function readOffset(
   const wanted = [{ name, topicId: ZERO_TOPIC_ID, partitionIndexes: [index] }]
   const message = version >= 8 ? { groups: [{ groupId, topics: wanted }] } : { groupId, topics: wanted }
   client.ask({ api: OffsetFetchApi, version, message }, (response) => {
-    const answer = response === undefined ? undefined : answerOf(response, version)
+    const answer = response === undefined ? undefined : responseOf(response, version)
     if (answer === undefined) return done(undefined)
     checkCode('OffsetFetch', answer.errorCode, client.client.name)
     if (answer.errorCode === ErrorCode.NONE) {
@@ -95,7 +95,7 @@ export function readOffset(
 }
 
 /** Since v8 there are several groups in an answer. */
-function answerOf(
+function responseOf(
   { errorCode, topics, groups }: OffsetFetchResponse,
   version: number
 ): { readonly errorCode: number; readonly committedOffset: number } | undefined {

@@ -91,10 +91,15 @@ function createGroup(
   const topics = shape.topics.map(({ name }) => name)
   const timing = { topics, sessionTimeoutMs, rebalanceTimeoutMs, heartbeatMs: 200 }
   const isStatic = random.int(2) === 0
-  const create = (kind: string, lively: boolean): GroupMember[] =>
+  const create = (kind: string, activeMember: boolean): GroupMember[] =>
     Array.from({ length: members }, (_, index) => {
-      const instanceId = isStatic && lively && index > 0 ? `${groupId}-instance-${index}` : null
-      return new GroupMember(world, history, { ...timing, name: `${groupId}-${kind}-${index}`, instanceId, lively })
+      const instanceId = isStatic && activeMember && index > 0 ? `${groupId}-instance-${index}` : null
+      return new GroupMember(world, history, {
+        ...timing,
+        name: `${groupId}-${kind}-${index}`,
+        instanceId,
+        activeMember
+      })
     })
   return {
     history,

@@ -16,8 +16,8 @@ export interface FinalRange {
 export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   const { most, done } = history.deletions
   if (range.start < done || range.start > most) {
-    const told = `deleted at least up to ${done} and at most up to ${most}`
-    throw new Violation('P15', `${history.name} starts at ${range.start} at the end of the run; it was ${told}`)
+    const reported = `deleted at least up to ${done} and at most up to ${most}`
+    throw new Violation('P15', `${history.name} starts at ${range.start} at the end of the run; it was ${reported}`)
   }
   checkNothingLost(history, range)
   const batches = [...batchesOf(history, range)]

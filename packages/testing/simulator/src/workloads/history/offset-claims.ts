@@ -23,7 +23,7 @@ export interface Claim {
 }
 
 /** What was known when a leader was asked for the end of a partition. */
-export interface AskedEnd {
+export interface EndOffsetQuery {
   readonly acked: number
   readonly ackedEnd: number
   readonly ends: ReadonlyMap<number, number>
@@ -57,12 +57,12 @@ export class OffsetClaims {
   }
 
   /** To be called as the question leaves. */
-  ask(): AskedEnd {
+  ask(): EndOffsetQuery {
     return { acked: this.#acked.length, ackedEnd: this.#ackedEnd, ends: new Map(this.#ends) }
   }
 
   /** The leader of `leaderEpoch`, asked for the end, says that it is `claimed`. */
-  answer(asked: AskedEnd, claim: Claim): void {
+  answer(asked: EndOffsetQuery, claim: Claim): void {
     this.highWatermark(asked, claim)
     const { leaderEpoch, claimed, who } = claim
     if (claimed >= asked.ackedEnd) return
@@ -71,7 +71,7 @@ export class OffsetClaims {
   }
 
   /** The leader of `leaderEpoch` mentions its high watermark, which at first may lag behind that of the leader before. */
-  highWatermark(asked: AskedEnd, { leaderEpoch, claimed, who }: Claim): void {
+  highWatermark(asked: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
     const before = asked.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {
       const message = `${this.#name}: ${who} got end offset ${claimed} in leader epoch ${leaderEpoch}, after ${before} in the same epoch`

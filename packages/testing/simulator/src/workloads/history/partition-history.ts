@@ -91,7 +91,7 @@ export class PartitionHistory {
   acknowledged(send: Send, baseOffset: number): void {
     if (baseOffset < 0) throw this.#violation('B29', `${describeSend(send)} is acknowledged at offset ${baseOffset}`)
     send.ackedAt = baseOffset
-    this.#checkAckedPlace(send)
+    this.#checkAckedOffset(send)
     if (send.kind === 'one') return
     this.#own(send, baseOffset, 'P13')
     this.ackedEnd = Math.max(this.ackedEnd, baseOffset + send.recordCount)
@@ -137,7 +137,7 @@ export class PartitionHistory {
     this.servedEnd = Math.max(this.servedEnd, header.lastOffset + 1)
     send.places.push(baseOffset)
     this.#checkPlaces(send, `it is read at offset ${baseOffset}`)
-    this.#checkAckedPlace(send)
+    this.#checkAckedOffset(send)
   }
 
   #describe(header: BatchHeader, view: Buffer): string {
@@ -164,14 +164,14 @@ export class PartitionHistory {
    * Where a send is, without what may be deleted: a replica that began anew behind it does not know the producer, and takes
    * the batch again when that was not told of the first time.
    */
-  #placesLeft({ places, recordCount }: Send): readonly number[] {
+  #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
   /** A send is in the log no oftener than it may have been appended, and an idempotent one once. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
-    const places = this.#placesLeft(send)
+    const places = this.#offsetsLeft(send)
     const message = `${describeSend(send)} is at offsets ${places.join(', ')}, and ${event}`
     if (places.length > 0 && possible === 0) throw this.#violation('P4', message)
     if (kind === 'idempotent' && places.length > 1) throw this.#violation('T1', message)
@@ -179,10 +179,10 @@ export class PartitionHistory {
   }
 
   /** A send that was tried only once, or is kept once, is where its acknowledgement says. */
-  #checkAckedPlace(send: Send): void {
+  #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return
-    const elsewhere = this.#placesLeft(send).find((place) => place !== ackedAt)
+    const elsewhere = this.#offsetsLeft(send).find((place) => place !== ackedAt)
     if (elsewhere === undefined) return
     const invariant = kind === 'idempotent' && attempts > 1 ? 'B26' : 'ack-offset mismatch'
     throw this.#violation(invariant, `${describeSend(send)} is read at offset ${elsewhere}`)

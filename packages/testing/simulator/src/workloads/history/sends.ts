@@ -48,7 +48,7 @@ export class Sends {
    */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
-    return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameButForPlace(bytes, plain))
+    return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))
   }
 }
 
@@ -66,7 +66,7 @@ function unpacked(batch: Buffer): Buffer {
   return plain.ok ? plain.value : batch
 }
 
-function sameButForPlace(sent: Buffer, read: Buffer): boolean {
+function sameExceptOffset(sent: Buffer, read: Buffer): boolean {
   if (sent.length !== read.length) return false
   return (
     sent.compare(read, BATCH.MAGIC, read.length, BATCH.MAGIC, sent.length) === 0 &&

@@ -21,7 +21,7 @@ export class ClientFetchSession {
   readonly #incremental: boolean
   #id = 0
   #epoch = 0
-  #told = new Map<ReadPosition, FetchPartitionInput>()
+  #reported = new Map<ReadPosition, FetchPartitionInput>()
 
   constructor(view: ClusterView, incremental: boolean) {
     this.#view = view
@@ -32,19 +32,21 @@ export class ClientFetchSession {
   reset(): void {
     this.#id = 0
     this.#epoch = 0
-    this.#told = new Map()
+    this.#reported = new Map()
   }
 
   request(wanted: readonly ReadPosition[]): SessionFields {
-    const wishes = new Map(wanted.map((position) => [position, wishOf(position)]))
+    const requests = new Map(wanted.map((position) => [position, fetchParamsOf(position)]))
     if (this.#id === 0) {
-      this.#told = wishes
+      this.#reported = requests
       const sessionEpoch = this.#incremental ? 0 : -1
-      return { sessionId: 0, sessionEpoch, topics: this.#byTopic([...wishes]), forgottenTopicsData: [] }
+      return { sessionId: 0, sessionEpoch, topics: this.#byTopic([...requests]), forgottenTopicsData: [] }
     }
-    const changed = [...wishes].filter(([position, wish]) => !sameWish(this.#told.get(position), wish))
-    const forgotten = [...this.#told].filter(([position]) => !wishes.has(position))
-    this.#told = wishes
+    const changed = [...requests].filter(
+      ([position, requested]) => !sameFetchParams(this.#reported.get(position), requested)
+    )
+    const forgotten = [...this.#reported].filter(([position]) => !requests.has(position))
+    this.#reported = requests
     return {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
@@ -64,18 +66,18 @@ export class ClientFetchSession {
     this.#id = sessionId
   }
 
-  #byTopic(wishes: readonly (readonly [ReadPosition, FetchPartitionInput])[]): FetchTopicInput[] {
+  #byTopic(requests: readonly (readonly [ReadPosition, FetchPartitionInput])[]): FetchTopicInput[] {
     const topics = new Map<string, FetchPartitionInput[]>()
-    for (const [{ history }, wish] of wishes) {
+    for (const [{ history }, requested] of requests) {
       const partitions = topics.get(history.topic)
-      if (partitions === undefined) topics.set(history.topic, [wish])
-      else partitions.push(wish)
+      if (partitions === undefined) topics.set(history.topic, [requested])
+      else partitions.push(requested)
     }
     return Array.from(topics, ([topic, partitions]) => ({ topic, topicId: this.#view.topicId(topic), partitions }))
   }
 }
 
-function wishOf({ history, offset, lastEpoch, leaderEpoch }: ReadPosition): FetchPartitionInput {
+function fetchParamsOf({ history, offset, lastEpoch, leaderEpoch }: ReadPosition): FetchPartitionInput {
   return {
     partition: history.index,
     fetchOffset: offset,
@@ -85,10 +87,10 @@ function wishOf({ history, offset, lastEpoch, leaderEpoch }: ReadPosition): Fetc
   }
 }
 
-function sameWish(told: FetchPartitionInput | undefined, wish: FetchPartitionInput): boolean {
+function sameFetchParams(reported: FetchPartitionInput | undefined, requested: FetchPartitionInput): boolean {
   return (
-    told?.fetchOffset === wish.fetchOffset &&
-    told.currentLeaderEpoch === wish.currentLeaderEpoch &&
-    told.lastFetchedEpoch === wish.lastFetchedEpoch
+    reported?.fetchOffset === requested.fetchOffset &&
+    reported.currentLeaderEpoch === requested.currentLeaderEpoch &&
+    reported.lastFetchedEpoch === requested.lastFetchedEpoch
   )
 }

@@ -10,7 +10,7 @@ import type { PartitionHistory } from '../history/partition-history.ts'
 import { advance, ask, startOf, type ReadPosition } from './read-position.ts'
 
 /** Tries per partition before the reader says that it cannot be read. */
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 
 /** Reads one partition from its leader, from its start to the end that the leader names first, or beyond: it may grow. */
 class FinalReader {
@@ -19,7 +19,7 @@ class FinalReader {
   readonly #done: (failure: Error | undefined) => void
   #start = 0
   #end: number | undefined
-  #triesLeft = TRIES_MAX
+  #attemptsLeft = ATTEMPTS_MAX
 
   constructor(options: {
     readonly world: ClientWorld
@@ -62,7 +62,7 @@ class FinalReader {
   }
 
   #retry(why: string): void {
-    if (this.#triesLeft-- === 0) {
+    if (this.#attemptsLeft-- === 0) {
       const { history, offset } = this.#position
       throw new Violation('L1', `${history.name} cannot be read beyond offset ${offset}: ${why}`)
     }
@@ -92,8 +92,8 @@ class FinalReader {
     const position = this.#position
     const { history, offset: fetchOffset, leaderEpoch, lastEpoch } = position
     const was = ask(this.#client.name, position)
-    const wish = { partition: history.index, fetchOffset, partitionMaxBytes: 1 << 20 }
-    const partitions = [{ ...wish, currentLeaderEpoch: leaderEpoch, lastFetchedEpoch: lastEpoch }]
+    const requested = { partition: history.index, fetchOffset, partitionMaxBytes: 1 << 20 }
+    const partitions = [{ ...requested, currentLeaderEpoch: leaderEpoch, lastFetchedEpoch: lastEpoch }]
     const topicId = this.#client.view.topicId(history.topic)
     const message = {
       maxWaitMs: 500,

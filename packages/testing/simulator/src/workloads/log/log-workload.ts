@@ -2,7 +2,7 @@ import type { ClientWorld, Workload, WorkloadShape } from '../../types.ts'
 import { LogHistory } from '../history/log-history.ts'
 import type { SendKind } from '../history/sends.ts'
 import { readFinally } from './final-reader.ts'
-import { OffsetAsker } from './offset-asker.ts'
+import { OffsetQuerier } from './offset-querier.ts'
 import { Producer } from './producer.ts'
 import { RecordDeleter } from './record-deleter.ts'
 import { drawLogSettings, type LogWorkloadSettings } from './settings.ts'
@@ -28,7 +28,7 @@ class LogWorkload implements Workload {
   readonly #history: LogHistory
   readonly #producers: readonly Producer[]
   readonly #readers: readonly TailReader[]
-  readonly #asker: OffsetAsker
+  readonly #querier: OffsetQuerier
   /** Undefined = nobody deletes records in this run. */
   readonly #deleter: RecordDeleter | undefined
 
@@ -41,8 +41,8 @@ class LogWorkload implements Workload {
       { length: settings.readers },
       (_, index) => new TailReader(worlds[index % HOSTS]!, this.#history, { name: `reader-${index}`, topics })
     )
-    const intervalMs = Math.ceil(1000 / settings.asksPerSecond)
-    this.#asker = new OffsetAsker(worlds[HOSTS - 1]!, this.#history, { name: 'asker', topics, intervalMs })
+    const intervalMs = Math.ceil(1000 / settings.queriesPerSecond)
+    this.#querier = new OffsetQuerier(worlds[HOSTS - 1]!, this.#history, { name: 'asker', topics, intervalMs })
     if (settings.deletionsPerSecond === 0) return
     const pauseMs = Math.ceil(1000 / settings.deletionsPerSecond)
     this.#deleter = new RecordDeleter(worlds[0]!, this.#history, { name: 'deleter', topics, intervalMs: pauseMs })
@@ -80,9 +80,9 @@ class LogWorkload implements Workload {
     await this.#deleter?.settle()
   }
 
-  get #clients(): readonly (Producer | TailReader | OffsetAsker | RecordDeleter)[] {
+  get #clients(): readonly (Producer | TailReader | OffsetQuerier | RecordDeleter)[] {
     const deleters = this.#deleter === undefined ? [] : [this.#deleter]
-    return [...this.#producers, ...this.#readers, this.#asker, ...deleters]
+    return [...this.#producers, ...this.#readers, this.#querier, ...deleters]
   }
 }
 

@@ -11,7 +11,7 @@ export interface Identity {
 }
 
 /** Asks brokers for a new producer id until one gives it. */
-export function askIdentity(
+export function requestIdentity(
   { client, history }: { readonly client: Client; readonly history: LogHistory },
   done: (identity: Identity) => void
 ): void {

@@ -12,7 +12,7 @@ import { checkCode } from '../history/codes.ts'
 import type { LogHistory } from '../history/log-history.ts'
 import { describeSend, type SendKind } from '../history/sends.ts'
 import { IN_FLIGHT_MAX, newBatchQueue, settle, type BatchQueue, type QueuedBatch } from './batch-queue.ts'
-import { askIdentity, type Identity } from './producer-identity.ts'
+import { requestIdentity, type Identity } from './producer-identity.ts'
 
 export interface ProducerOptions {
   readonly name: string
@@ -25,7 +25,7 @@ export interface ProducerOptions {
 }
 
 /** A batch in a request. */
-interface Passenger {
+interface RequestBatch {
   readonly queue: BatchQueue
   readonly batch: QueuedBatch
 }
@@ -50,7 +50,7 @@ export class Producer {
   #running = false
   /** Without one, an idempotent producer sends nothing. */
   #identity: Identity | undefined
-  #askingIdentity = false
+  #requestingIdentity = false
   /** A batch was given up: nothing new until all others are settled. */
   #draining = false
   readonly counts = {
@@ -74,7 +74,7 @@ export class Producer {
   }
 
   get idle(): boolean {
-    return !this.#running && !this.#askingIdentity && this.#queues.every(({ batches }) => batches.length === 0)
+    return !this.#running && !this.#requestingIdentity && this.#queues.every(({ batches }) => batches.length === 0)
   }
 
   start(): void {
@@ -162,7 +162,7 @@ export class Producer {
   }
 
   /** What waits for other partitions of the same leader may go along. */
-  #companions(queue: BatchQueue, leader: number): Passenger[] {
+  #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []
       const batch = other.batches.find(({ inFlight }) => !inFlight)
@@ -170,31 +170,31 @@ export class Producer {
     })
   }
 
-  #send(leader: number, passengers: readonly Passenger[]): void {
-    const firsts = passengers.map(({ queue, batch }) => queue.batches[0] === batch)
-    for (const { queue, batch } of passengers) {
+  #send(leader: number, requestBatches: readonly RequestBatch[]): void {
+    const firsts = requestBatches.map(({ queue, batch }) => queue.batches[0] === batch)
+    for (const { queue, batch } of requestBatches) {
       if (batch.send.attempts > 0) this.counts.retries++
       queue.history.attempt(batch.send)
       batch.inFlight = true
       batch.sentTo = leader
     }
-    const topicData = this.#byTopic(passengers)
+    const topicData = this.#byTopic(requestBatches)
     const message = { acks: this.#options.kind === 'one' ? 1 : -1, timeoutMs: BROKER_TIMEOUT_MS, topicData }
     this.counts.requests++
     this.client.request(leader, { api: ProduceApi, version: this.#version, message }, (response) => {
-      for (const [at, { queue, batch }] of passengers.entries()) {
+      for (const [at, { queue, batch }] of requestBatches.entries()) {
         if (batch.over) continue
         batch.inFlight = false
-        const answer = response === undefined ? undefined : this.#answerOf(queue, response)
+        const answer = response === undefined ? undefined : this.#responseOf(queue, response)
         if (answer === undefined) this.#retry(queue)
         else this.#receive(queue, batch, { answer, first: firsts[at]! })
       }
     })
   }
 
-  #byTopic(passengers: readonly Passenger[]): TopicProduceDataInput[] {
+  #byTopic(requestBatches: readonly RequestBatch[]): TopicProduceDataInput[] {
     const topics = new Map<string, PartitionProduceDataInput[]>()
-    for (const { queue, batch } of passengers) {
+    for (const { queue, batch } of requestBatches) {
       const { topic, index } = queue.history
       const partitions = topics.get(topic) ?? []
       topics.set(topic, partitions)
@@ -205,7 +205,7 @@ export class Producer {
     })
   }
 
-  #answerOf({ history }: BatchQueue, { responses }: ProduceResponse): PartitionProduceResponse {
+  #responseOf({ history }: BatchQueue, { responses }: ProduceResponse): PartitionProduceResponse {
     const { view, name } = this.client
     const topic = responses.find((one) => view.topicName({ topic: one.name, topicId: one.topicId }) === history.topic)
     const answer = topic?.partitionResponses.find(({ index }) => index === history.index)
@@ -262,12 +262,12 @@ export class Producer {
   #pause(queue: BatchQueue): void {
     if (queue.pausing) return
     queue.pausing = true
-    const goOn = (): void => {
+    const proceed = (): void => {
       queue.pausing = false
       this.#giveUpLate(queue)
       this.#pump(queue)
     }
-    this.client.backOff(goOn, queue.failures++)
+    this.client.backOff(proceed, queue.failures++)
   }
 
   #giveUpLate(queue: BatchQueue): void {
@@ -300,9 +300,9 @@ export class Producer {
 
   #renewIdentity(): void {
     this.#identity = undefined
-    this.#askingIdentity = true
-    askIdentity({ client: this.client, history: this.#history }, (identity) => {
-      this.#askingIdentity = false
+    this.#requestingIdentity = true
+    requestIdentity({ client: this.client, history: this.#history }, (identity) => {
+      this.#requestingIdentity = false
       this.#begin(identity)
     })
   }

@@ -2,7 +2,7 @@ import { batchesOf, ErrorCode, hasValidCrc } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 import { Violation } from '../../types.ts'
 import { ReadReplica } from '../client/read-replica.ts'
-import type { AskedEnd } from '../history/offset-claims.ts'
+import type { EndOffsetQuery } from '../history/offset-claims.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
 /** Where one reader stands in one partition. */
@@ -30,7 +30,7 @@ export interface Asked {
   readonly offset: number
   readonly lastEpoch: number
   readonly leaderEpoch: number
-  readonly end: AskedEnd
+  readonly end: EndOffsetQuery
   readonly fromFollower: boolean
 }
 
@@ -72,14 +72,14 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   const claim = { leaderEpoch: asked.leaderEpoch, claimed: highWatermark, who: asked.who }
   if (asked.leaderEpoch >= 0 && !asked.fromFollower) history.claims.highWatermark(asked.end, claim)
   if (records === null || records.length === 0) return true
-  const good = goodBeginning(records)
+  const good = validPrefix(records)
   position.offset = history.take(good, { fetchOffset: asked.offset, highWatermark })
   position.lastEpoch = history.lastEpochBefore(position.offset)
   return good.length === records.length
 }
 
 /** The batches before the first that does not match its checksum. */
-function goodBeginning(records: Buffer): Buffer {
+function validPrefix(records: Buffer): Buffer {
   for (const { position } of batchesOf(records))
     if (!hasValidCrc(records, position)) return records.subarray(0, position)
   return records

@@ -11,7 +11,7 @@ const TIMEOUT_MS = 1500
 /** Records that one request deletes at most. */
 const STEP_MAX = 40
 /** Tries per partition in the end, before the deleter says that nothing can be deleted. */
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 
 /** Deletes the oldest records of partitions, as Kafka Streams does with what it has processed. */
 export class RecordDeleter {
@@ -62,16 +62,17 @@ export class RecordDeleter {
   #settleOne(
     partition: PartitionHistory,
     ends: readonly [resolve: () => void, reject: (error: Error) => void],
-    triesLeft = TRIES_MAX
+    attemptsLeft = ATTEMPTS_MAX
   ): void {
     const [resolve, reject] = ends
     const { asked } = partition.deletions
     this.client.backOff(() =>
       this.#delete(partition, asked, (response) => {
         try {
-          if (this.#judge(partition, asked, response)) return resolve()
-          if (triesLeft === 0) throw new Violation('L1', `${partition.name}: records below ${asked} cannot be deleted`)
-          this.#settleOne(partition, ends, triesLeft - 1)
+          if (this.#verify(partition, asked, response)) return resolve()
+          if (attemptsLeft === 0)
+            throw new Violation('L1', `${partition.name}: records below ${asked} cannot be deleted`)
+          this.#settleOne(partition, ends, attemptsLeft - 1)
         } catch (error) {
           reject(asError(error))
         }
@@ -93,7 +94,7 @@ export class RecordDeleter {
     if (offset === 0) return
     this.#busy = true
     this.#delete(partition, offset, (response) => {
-      if (this.#judge(partition, offset, response)) this.#busy = false
+      if (this.#verify(partition, offset, response)) this.#busy = false
       else this.client.backOff(() => (this.#busy = false))
     })
   }
@@ -113,7 +114,7 @@ export class RecordDeleter {
   }
 
   /** Whether all live replicas have deleted what was asked for. */
-  #judge({ name, deletions }: PartitionHistory, offset: number, response: DeleteRecordsResponse | undefined): boolean {
+  #verify({ name, deletions }: PartitionHistory, offset: number, response: DeleteRecordsResponse | undefined): boolean {
     const answer = response?.topics[0]?.partitions[0]
     if (answer === undefined) return false
     const { errorCode, lowWatermark } = answer

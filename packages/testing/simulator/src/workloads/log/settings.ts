@@ -10,7 +10,7 @@ export interface LogWorkloadSettings {
   readonly batchesPerSecond: number
   readonly readers: number
   /** Questions for offsets. */
-  readonly asksPerSecond: number
+  readonly queriesPerSecond: number
   /** Requests to delete records. */
   readonly deletionsPerSecond: number
   /** Records shorter than this are filled up: long ones are torn by a power cut in their middle. */
@@ -28,7 +28,7 @@ export function drawLogSettings(random: Random): LogWorkloadSettings {
     oneProducers: pick([0, 1]),
     batchesPerSecond: pick([10, 15, 30]),
     readers: pick([1, 2]),
-    asksPerSecond: 3,
+    queriesPerSecond: 3,
     valueBytesMin: pick([0, 0, 0, 700]),
     deliveryTimeoutMs: pick([3_000, 8_000, 15_000]),
     deletionsPerSecond: pick([0, 0, 1])

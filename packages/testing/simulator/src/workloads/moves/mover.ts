@@ -9,7 +9,7 @@ import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { type ClientWorld, Violation } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import { checkCode, checkMetadataCodes } from '../history/codes.ts'
-import { Aims } from './aims.ts'
+import { MoveTargets } from './move-targets.ts'
 
 export interface MoverOptions {
   /** Those whose partitions move. */
@@ -22,37 +22,37 @@ export interface MoverOptions {
 interface MovedPartition {
   readonly topic: string
   readonly index: number
-  readonly aims: Aims
+  readonly targets: MoveTargets
 }
 
 /** Where a broker says that a partition is. */
-interface Place {
+interface Placement {
   readonly topic: string
   readonly index: number
   readonly replicas: readonly number[]
 }
 
 /** What one request wants of one partition; null = the present move is cancelled. */
-interface Wish {
+interface ReassignmentRequest {
   readonly partition: MovedPartition
   readonly replicas: readonly number[] | null
 }
 
-interface Fate extends Wish {
+interface MoveOutcome extends ReassignmentRequest {
   /** Undefined = nobody knows. */
   readonly code: number | undefined
 }
 
 const PARTITIONS_MAX = 3
 /** One in so many requests is followed by another one for the same partitions, while they still move. */
-const SECOND_THOUGHT_ONE_IN = 2
-const SECOND_THOUGHT_MS_MAX = 25
+const REDIRECT_ONE_IN = 2
+const REDIRECT_MS_MAX = 25
 /** Of ten requests for one partition, and of ten second thoughts. */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3
 /** Tries of the final check before a broker counts as silent, which is somebody else's concern. */
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 
 /** Moves partitions to other brokers, again and again, whether or not they have arrived. Knows where each must be in the end. */
 export class Mover {
@@ -96,12 +96,12 @@ export class Mover {
   async #learn(): Promise<void> {
     for (const { topic, index, replicas } of (await this.#ask(this.#process.client.anyBroker())) ?? []) {
       const name = `${topic}-${index}`
-      if (!this.#partitions.has(name)) this.#partitions.set(name, { topic, index, aims: new Aims(replicas) })
+      if (!this.#partitions.has(name)) this.#partitions.set(name, { topic, index, targets: new MoveTargets(replicas) })
     }
   }
 
   /** Where one broker says that the partitions are; undefined = it does not answer. */
-  async #ask(nodeId: number): Promise<readonly Place[] | undefined> {
+  async #ask(nodeId: number): Promise<readonly Placement[] | undefined> {
     const topics = this.#options.topics.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
     const message = { topics, allowAutoTopicCreation: false }
     const response = await this.#process.ask(nodeId, { api: MetadataApi, version: 12, message, timeoutMs: 1000 })
@@ -116,24 +116,24 @@ export class Mover {
     const { random } = this.#process.world
     const partitions = shuffled([...this.#partitions.values()], random).slice(0, 1 + random.int(PARTITIONS_MAX))
     const fates = [this.#request(partitions, 'first')]
-    if (random.int(SECOND_THOUGHT_ONE_IN) === 0) {
-      await this.#process.sleep(random.int(SECOND_THOUGHT_MS_MAX))
+    if (random.int(REDIRECT_ONE_IN) === 0) {
+      await this.#process.sleep(random.int(REDIRECT_MS_MAX))
       fates.push(this.#request(partitions, 'second'))
     }
     const known = (await Promise.all(fates)).flat()
     for (const partition of partitions) {
-      const accepted = known.filter((fate) => fate.partition === partition && fate.code === ErrorCode.NONE)
-      if (accepted.length > 0) partition.aims.accepted(accepted.map(({ replicas }) => replicas))
+      const accepted = known.filter((outcome) => outcome.partition === partition && outcome.code === ErrorCode.NONE)
+      if (accepted.length > 0) partition.targets.accepted(accepted.map(({ replicas }) => replicas))
     }
-    for (const fate of known) this.#count(fate)
+    for (const outcome of known) this.#count(outcome)
   }
 
   /** Asks for other replicas of each partition. */
-  async #request(partitions: readonly MovedPartition[], turn: 'first' | 'second'): Promise<Fate[]> {
+  async #request(partitions: readonly MovedPartition[], turn: 'first' | 'second'): Promise<MoveOutcome[]> {
     const { client, world } = this.#process
-    const wishes = partitions.map((partition) => ({ partition, replicas: this.#draw(partition, turn) }))
+    const requests = partitions.map((partition) => ({ partition, replicas: this.#draw(partition, turn) }))
     const topics = Array.from(
-      groupBy(wishes, ({ partition }) => partition.topic),
+      groupBy(requests, ({ partition }) => partition.topic),
       ([name, ofTopic]) => ({
         name,
         partitions: ofTopic.map(({ partition, replicas }) => ({ partitionIndex: partition.index, replicas }))
@@ -141,27 +141,27 @@ export class Mover {
     )
     const options = { api: AlterPartitionReassignmentsApi, version: world.random.int(2) }
     const response = await this.#process.ask(client.anyBroker(), { ...options, message: { timeoutMs: 1500, topics } })
-    return wishes.map((wish) => ({ ...wish, code: codeOf(wish, response) }))
+    return requests.map((requested) => ({ ...requested, code: codeOf(requested, response) }))
   }
 
-  #draw({ aims }: MovedPartition, turn: 'first' | 'second'): readonly number[] | null {
+  #draw({ targets }: MovedPartition, turn: 'first' | 'second'): readonly number[] | null {
     const { random, brokerIds } = this.#process.world
     const { replicasMin } = this.#options
     const kind = random.int(10)
     const cancellations = CANCELLATIONS_OF_10[turn]
     if (kind < cancellations) return null
-    if (kind < cancellations + ROLLBACKS_OF_10) return aims.last
+    if (kind < cancellations + ROLLBACKS_OF_10) return targets.last
     const otherFactor = random.int(10) < OTHER_FACTORS_OF_10
-    const count = otherFactor ? replicasMin + random.int(brokerIds.length - replicasMin + 1) : aims.factor
+    const count = otherFactor ? replicasMin + random.int(brokerIds.length - replicasMin + 1) : targets.factor
     return shuffled(brokerIds, random).slice(0, count)
   }
 
-  #count({ partition, replicas, code }: Fate): void {
+  #count({ partition, replicas, code }: MoveOutcome): void {
     if (code === ErrorCode.NONE) this.counts[replicas === null ? 'movesCancelled' : 'moves']++
     else if (code === ErrorCode.INVALID_REPLICA_ASSIGNMENT) this.counts.movesRefused++
     // An earlier attempt of the same request may have cancelled the move.
-    else if (code === ErrorCode.NO_REASSIGNMENT_IN_PROGRESS) partition.aims.accepted([null])
-    else partition.aims.unanswered(replicas)
+    else if (code === ErrorCode.NO_REASSIGNMENT_IN_PROGRESS) partition.targets.accepted([null])
+    else partition.targets.unanswered(replicas)
   }
 
   /** P17: no partition moves any more, and each is where it was asked to be. */
@@ -171,31 +171,31 @@ export class Mover {
   }
 
   async #checkBroker(nodeId: number): Promise<void> {
-    for (let triesLeft = TRIES_MAX; triesLeft > 0; triesLeft--) {
+    for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
       const moving = await this.#process.ask(nodeId, { api: ListPartitionReassignmentsApi, message: { topics: null } })
       const placed = await this.#ask(nodeId)
       if (moving !== undefined && placed !== undefined) {
         const [first] = moving.topics
         if (first !== undefined)
           throw new Violation('P17', `node ${nodeId}: partitions of ${first.name} are still being reassigned`)
-        return this.#checkPlaces(nodeId, placed)
+        return this.#checkPlacements(nodeId, placed)
       }
       await this.#process.pause()
     }
   }
 
-  #checkPlaces(nodeId: number, placed: readonly Place[]): void {
+  #checkPlacements(nodeId: number, placed: readonly Placement[]): void {
     for (const { topic, index, replicas } of placed) {
-      const aims = this.#partitions.get(`${topic}-${index}`)?.aims
-      if (aims === undefined || aims.allows(replicas)) continue
+      const targets = this.#partitions.get(`${topic}-${index}`)?.targets
+      if (targets === undefined || targets.allows(replicas)) continue
       const where = `node ${nodeId} has ${topic}-${index} on [${replicas.join()}]`
-      throw new Violation('P17', `${where}, but it should be on ${aims.describe()}`)
+      throw new Violation('P17', `${where}, but it should be on ${targets.describe()}`)
     }
   }
 }
 
 function codeOf(
-  { partition: { topic, index }, replicas }: Wish,
+  { partition: { topic, index }, replicas }: ReassignmentRequest,
   response: AlterPartitionReassignmentsResponse | undefined
 ): number | undefined {
   if (response === undefined) return undefined

@@ -20,15 +20,15 @@ export interface Acknowledgement {
   /** 'refused' has changed nothing. After any other error, or without an answer, it may have taken effect. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** Infinity = it never was. */
-  answeredMs: number
+  respondedMs: number
 }
 
 /** A ShareFetch that was answered: the leader acquired its records somewhere between the two times. */
-export interface AnsweredFetch {
+export interface CompletedFetch {
   readonly worker: string
   readonly nodeId: number
-  readonly askedMs: number
-  readonly answeredMs: number
+  readonly requestedMs: number
+  readonly respondedMs: number
   /** Its share session certainly lasted until then. */
   readonly session: { readonly aliveUntilMs: number }
 }
@@ -38,7 +38,7 @@ export interface Delivery {
   readonly offset: number
   readonly count: number
   readonly leaderEpoch: number
-  readonly fetch: AnsweredFetch
+  readonly fetch: CompletedFetch
   /** Undefined = its batch was damaged. */
   readonly record: KafkaRecord | undefined
   readonly acknowledgements: Acknowledgement[]
@@ -86,7 +86,7 @@ export function mayHave({ acknowledgements }: Delivery, wanted: Verdict): boolea
 }
 
 export function describeDelivery({ offset, count, leaderEpoch, fetch }: Delivery): string {
-  const when = `between ${timeOf(fetch.askedMs)} and ${timeOf(fetch.answeredMs)}`
+  const when = `between ${timeOf(fetch.requestedMs)} and ${timeOf(fetch.respondedMs)}`
   return `offset ${offset} (attempt ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
 }
 

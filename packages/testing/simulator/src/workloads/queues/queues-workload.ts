@@ -1,54 +1,54 @@
 import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import type { WorldOf } from '../world-of.ts'
-import { Crew } from './clients/crew.ts'
+import { WorkerPool } from './clients/worker-pool.ts'
 import { GroupAdmin } from './clients/group-admin.ts'
 import { JobProducers } from './clients/job-producers.ts'
 import { LogCopy } from './clients/log-copy.ts'
 import { confirmed, type Verdict } from './history.ts'
-import { judgeQueue } from './rules/judge.ts'
-import { type QueueSettings, type QueueSurroundings, queueTopics } from './settings.ts'
+import { checkQueue } from './rules/check-queue.ts'
+import { type QueueSettings, type QueueEnvironment, queueTopics } from './settings.ts'
 
 const WORKER_HOSTS = 2
 const DELETION_MS_MAX = 4000
 const KEPT_RECORDS_MAX = 40
-const LOOK_MS = 300
+const POLL_INTERVAL_MS = 300
 /** How long the offsets of groups with work left may stand still after the repair (Q10). */
-const PATIENCE_MS = 30_000
+const STALL_TIMEOUT_MS = 30_000
 
 /** Share groups whose workers take jobs from one topic, and fail in every way that workers do. */
 export function createQueuesWorkload(
   worldOf: WorldOf,
   settings: QueueSettings,
-  surroundings: QueueSurroundings
+  environment: QueueEnvironment
 ): Workload & Required<Pick<Workload, 'prepare'>> {
-  return new QueuesWorkload(worldOf, settings, surroundings)
+  return new QueuesWorkload(worldOf, settings, environment)
 }
 
 class QueuesWorkload implements Workload {
   readonly name = 'queues'
   readonly #world: ClientWorld
   readonly #settings: QueueSettings
-  readonly #surroundings: QueueSurroundings
+  readonly #environment: QueueEnvironment
   readonly #operator: ClientProcess
   readonly #producers: JobProducers
-  readonly #groups: readonly { readonly crew: Crew; readonly admin: GroupAdmin }[]
+  readonly #groups: readonly { readonly pool: WorkerPool; readonly admin: GroupAdmin }[]
   readonly #jobs: readonly LogCopy[]
   readonly #deadLetters: readonly LogCopy[]
   #running = false
   /** Resets and deletions that are under way. */
   #operations = 0
 
-  constructor(worldOf: WorldOf, settings: QueueSettings, surroundings: QueueSurroundings) {
+  constructor(worldOf: WorldOf, settings: QueueSettings, environment: QueueEnvironment) {
     const { partitions, deadLetterPartitions } = settings
     this.#world = worldOf('jobs')
     this.#settings = settings
-    this.#surroundings = surroundings
+    this.#environment = environment
     this.#operator = new ClientProcess(this.#world, { name: 'queues-operator', topics: Object.values(queueTopics) })
     this.#producers = new JobProducers(this.#world, settings)
     const worlds = Array.from({ length: WORKER_HOSTS }, (_, index) => worldOf(`workers-${index}`))
     this.#groups = settings.groups.map((group) => ({
-      crew: new Crew({ group, partitions, worlds, onStep: surroundings.onStep }),
+      pool: new WorkerPool({ group, partitions, worlds, onStep: environment.onStep }),
       admin: new GroupAdmin(this.#operator, group)
     }))
     const copiesOf = (topic: string, length: number): LogCopy[] =>
@@ -69,10 +69,10 @@ class QueuesWorkload implements Workload {
   start(): void {
     this.#running = true
     this.#producers.start()
-    for (const { crew, admin } of this.#groups) {
-      crew.start({ workers: this.#settings.workersPerGroup, lively: true })
-      const { resetAfterMs } = crew.group
-      if (resetAfterMs !== undefined) this.#operate(resetAfterMs, () => this.#reset(crew, admin))
+    for (const { pool, admin } of this.#groups) {
+      pool.start({ workers: this.#settings.workersPerGroup, activeMember: true })
+      const { resetAfterMs } = pool.group
+      if (resetAfterMs !== undefined) this.#operate(resetAfterMs, () => this.#reset(pool, admin))
     }
     if (this.#settings.deletions) this.#deleteLater()
   }
@@ -80,11 +80,11 @@ class QueuesWorkload implements Workload {
   stop(): void {
     this.#running = false
     this.#producers.stop()
-    for (const { crew } of this.#groups) crew.stop('kill')
+    for (const { pool } of this.#groups) pool.stop('kill')
   }
 
   counts(): Readonly<Record<string, number>> {
-    const histories = this.#groups.flatMap(({ crew }) => crew.histories)
+    const histories = this.#groups.flatMap(({ pool }) => pool.histories)
     const deliveries = histories.flatMap(({ rounds }) => rounds.flatMap((round) => round.deliveries))
     const having = (verdict: Verdict): number => deliveries.filter((one) => confirmed(one, verdict)).length
     const sizeOf = (copies: readonly LogCopy[]): number => copies.reduce((sum, { records }) => sum + records.size, 0)
@@ -98,22 +98,22 @@ class QueuesWorkload implements Workload {
       deadLetters: sizeOf(this.#deadLetters),
       queueResets: histories.filter(({ rounds }) => rounds.length > 1).length
     }
-    for (const { crew } of this.#groups) {
-      for (const [name, count] of Object.entries(crew.counts)) counts[name] = (counts[name] ?? 0) + count
+    for (const { pool } of this.#groups) {
+      for (const [name, count] of Object.entries(pool.counts)) counts[name] = (counts[name] ?? 0) + count
     }
     return counts
   }
 
   async check(): Promise<void> {
-    for (const { crew } of this.#groups) crew.start({ workers: 1, lively: false })
+    for (const { pool } of this.#groups) pool.start({ workers: 1, activeMember: false })
     try {
       await this.#waitUntilDone()
       for (const copy of this.#deadLetters) await copy.catchUp()
     } finally {
-      for (const { crew } of this.#groups) crew.stop('kill')
+      for (const { pool } of this.#groups) pool.stop('kill')
       this.#operator.die()
     }
-    this.#judge()
+    this.#verify()
   }
 
   /** Unless the work has ended by then. */
@@ -129,17 +129,17 @@ class QueuesWorkload implements Workload {
   }
 
   /** Stops the workers, and lets the group begin anywhere in the log. Leaders may still be saving what the workers did. */
-  async #reset(crew: Crew, admin: GroupAdmin): Promise<void> {
+  async #reset(pool: WorkerPool, admin: GroupAdmin): Promise<void> {
     const { random } = this.#world
     for (const copy of this.#jobs) await copy.catchUp()
-    crew.stop(random.int(4) === 0 ? 'kill' : 'leave')
-    while (crew.size > 0) await this.#operator.pause()
+    pool.stop(random.int(4) === 0 ? 'kill' : 'leave')
+    while (pool.size > 0) await this.#operator.pause()
     const startOffsets = this.#jobs.map(({ endOffset }) => random.int(endOffset + 1))
-    const allAnswered = await admin.reset(startOffsets, this.#surroundings.onStep)
-    for (const { rounds, partition } of crew.histories) {
+    const allAnswered = await admin.reset(startOffsets, this.#environment.onStep)
+    for (const { rounds, partition } of pool.histories) {
       rounds.push({ resetTo: startOffsets[partition], mayRestart: !allAnswered, deliveries: [] })
     }
-    if (this.#running) crew.start({ workers: this.#settings.workersPerGroup, lively: true })
+    if (this.#running) pool.start({ workers: this.#settings.workersPerGroup, activeMember: true })
   }
 
   #deleteLater(): void {
@@ -157,37 +157,37 @@ class QueuesWorkload implements Workload {
     const operator = this.#operator
     let last = { left: '', sinceMs: operator.nowMs }
     for (;;) {
-      await operator.sleep(LOOK_MS)
+      await operator.sleep(POLL_INTERVAL_MS)
       for (const copy of this.#jobs) await copy.catchUp()
       const left = (await this.#whatIsLeft()).join('; ')
       if (left === '') return
       if (left !== last.left) last = { left, sinceMs: operator.nowMs }
-      if (operator.nowMs - last.sinceMs > PATIENCE_MS) {
-        throw new Violation('Q10', `no progress for ${PATIENCE_MS / 1000} s: ${left}`)
+      if (operator.nowMs - last.sinceMs > STALL_TIMEOUT_MS) {
+        throw new Violation('Q10', `no progress for ${STALL_TIMEOUT_MS / 1000} s: ${left}`)
       }
     }
   }
 
   async #whatIsLeft(): Promise<string[]> {
     const left: string[] = []
-    for (const { crew, admin } of this.#groups) {
-      const answers = await admin.offsets([...this.#jobs.keys()])
+    for (const { pool, admin } of this.#groups) {
+      const responses = await admin.offsets([...this.#jobs.keys()])
       for (const [partition, { endOffset }] of this.#jobs.entries()) {
-        const { startOffset, lag } = answers.find(({ partitionIndex }) => partitionIndex === partition) ?? {}
+        const { startOffset, lag } = responses.find(({ partitionIndex }) => partitionIndex === partition) ?? {}
         if (startOffset === endOffset && lag === 0) continue
-        left.push(`${crew.group.groupId} is at ${startOffset} of ${endOffset} in partition ${partition}, lag ${lag}`)
+        left.push(`${pool.group.groupId} is at ${startOffset} of ${endOffset} in partition ${partition}, lag ${lag}`)
       }
     }
     return left
   }
 
-  #judge(): void {
+  #verify(): void {
     const { brokerIds, clock } = this.#world
-    const clocks = new Map(brokerIds.map((nodeId) => [nodeId, this.#surroundings.clockRangeOf(nodeId)]))
+    const clocks = new Map(brokerIds.map((nodeId) => [nodeId, this.#environment.clockRangeOf(nodeId)]))
     const deadLetters = this.#deadLetters.map(({ records }) => [...records.values()])
-    for (const history of this.#groups.flatMap(({ crew }) => crew.histories)) {
+    for (const history of this.#groups.flatMap(({ pool }) => pool.histories)) {
       const { records } = this.#jobs[history.partition]!
-      judgeQueue({ history, records, deadLetters, clocks }, clock.wallMs())
+      checkQueue({ history, records, deadLetters, clocks }, clock.wallMs())
     }
   }
 }

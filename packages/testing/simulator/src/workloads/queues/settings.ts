@@ -56,7 +56,7 @@ export interface ClockRange {
 }
 
 /** What the workload shares with whoever runs the brokers. */
-export interface QueueSurroundings {
+export interface QueueEnvironment {
   readonly clockRangeOf: (nodeId: number) => ClockRange
   /** A client takes this step with that broker. */
   readonly onStep: (step: QueueStep, nodeId: number) => void

@@ -2,7 +2,7 @@ import { ErrorCode, isTransactional } from '@gregor/protocol'
 import { type AbortedTransaction, FetchApi, type PartitionData } from '@gregor/protocol/messages/fetch'
 import type { ClientProcess } from '../client/client-process.ts'
 import { rackOf } from '../../types.ts'
-import { goodBeginning } from '../client/good-beginning.ts'
+import { validPrefix } from '../client/valid-prefix.ts'
 import { ReadReplica } from '../client/read-replica.ts'
 import { checkCode } from '../history/codes.ts'
 import type { Send } from '../history/sends.ts'
@@ -109,7 +109,7 @@ export class CommittedReader {
       throw log.violation('T3', message)
     }
     this.lastStableOffset = lastStableOffset
-    const good = goodBeginning(records)
+    const good = validPrefix(records)
     const items = log.take(good, { from: this.offset, limit: lastStableOffset, limitName: 'last stable offset' })
     const last = items.at(-1)?.header
     if (last !== undefined) {

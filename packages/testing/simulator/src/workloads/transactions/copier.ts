@@ -2,7 +2,7 @@ import { type ClientProcess, CoordinatorKind } from '../client/client-process.ts
 import { CoordinatorLink } from '../client/coordinator-link.ts'
 import { type CommittedView, CommittedReader } from './committed-reader.ts'
 import { stableOffset } from './group-position.ts'
-import type { Seat } from './seat.ts'
+import type { ProducerSlot } from './producer-slot.ts'
 import type { TransactionalClient } from './transactional-client.ts'
 import type { TransactionLog } from './transaction-log.ts'
 import { finish } from './writer.ts'
@@ -29,7 +29,7 @@ const MAX_WAIT_MS = 100
  * The life of a process that copies what is committed, each record once: the copies and the offset behind their
  * originals are committed together (T8). Where it begins, and after an abort goes on, the committed offsets say.
  */
-export async function copy(client: TransactionalClient, seat: Seat, options: CopyOptions): Promise<void> {
+export async function copy(client: TransactionalClient, slot: ProducerSlot, options: CopyOptions): Promise<void> {
   const { process } = client
   const { random } = process.world
   const groupCoordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: COPY_GROUP })
@@ -39,15 +39,15 @@ export async function copy(client: TransactionalClient, seat: Seat, options: Cop
   }))
   if ((await client.initialize()) !== 'done') return
   await goToCommitted(process, inputs, groupCoordinator)
-  while (seat.running) {
+  while (slot.running) {
     const { log, reader } = inputs[random.int(inputs.length)]!
     const batches = await reader.poll()
     if (batches.length === 0) {
       await process.sleep(1 + random.int(options.intervalMs))
       continue
     }
-    if (!seat.running) return
-    seat.endanger(process)
+    if (!slot.running) return
+    slot.endanger(process)
     const offsets = batches.flatMap(({ baseOffset, lastOffset }) =>
       Array.from({ length: lastOffset + 1 - baseOffset }, (_, index) => baseOffset + index)
     )

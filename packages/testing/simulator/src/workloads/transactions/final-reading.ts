@@ -7,13 +7,13 @@ import type { ClientProcess } from '../client/client-process.ts'
 import { checkCode } from '../history/codes.ts'
 import type { ServedItem, TransactionLog } from './transaction-log.ts'
 
-const TRIES_MAX = 200
+const ATTEMPTS_MAX = 200
 const LATEST = -1
-const LOOK_MS = 100
+const POLL_INTERVAL_MS = 100
 
 /** Where a partition ends: for all readers, or for those of committed data. */
 async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel: 0 | 1): Promise<number> {
-  for (let triesLeft = TRIES_MAX; triesLeft > 0; triesLeft--) {
+  for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
     const leadership = process.client.view.leadership(log.topic, log.index)
     if (leadership !== undefined && leadership.leaderId >= 0) {
       const { leaderId, leaderEpoch: currentLeaderEpoch } = leadership
@@ -43,7 +43,7 @@ export async function waitUntilEnded(
       if (process.nowMs > deadlineMs) {
         throw log.violation('T7', `an unfinished transaction holds the last stable offset at ${stable} of ${end}`)
       }
-      await process.sleep(LOOK_MS)
+      await process.sleep(POLL_INTERVAL_MS)
     }
   }
   for (const nodeId of process.world.brokerIds) await waitForCoordinator(process, nodeId, deadlineMs)
@@ -53,7 +53,7 @@ export async function waitUntilEnded(
 async function waitForCoordinator(process: ClientProcess, nodeId: number, deadlineMs: number): Promise<void> {
   const stateFilters = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
   const message = { stateFilters, producerIdFilters: [] }
-  for (let triesLeft = TRIES_MAX; triesLeft > 0; triesLeft--) {
+  for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
     const response = await process.ask(nodeId, { api: ListTransactionsApi, version: 1, message })
     if (response !== undefined) checkCode('ListTransactions', response.errorCode, process.name)
     if (response?.errorCode === ErrorCode.NONE) {
@@ -63,7 +63,7 @@ async function waitForCoordinator(process: ClientProcess, nodeId: number, deadli
         throw new Violation('T7', `node ${nodeId}: ${left.transactionalId} is still in ${left.transactionState}`)
       }
     }
-    await process.sleep(LOOK_MS)
+    await process.sleep(POLL_INTERVAL_MS)
   }
   throw new Violation('L1', `node ${nodeId} does not list its transactions`)
 }
@@ -73,8 +73,8 @@ export async function readWhole(process: ClientProcess, log: TransactionLog): Pr
   const end = await endOf(process, log, 0)
   const items: ServedItem[] = []
   let offset = 0
-  for (let triesLeft = TRIES_MAX; offset < end; triesLeft--) {
-    if (triesLeft === 0) throw log.violation('L1', `it cannot be read beyond offset ${offset}`)
+  for (let attemptsLeft = ATTEMPTS_MAX; offset < end; attemptsLeft--) {
+    if (attemptsLeft === 0) throw log.violation('L1', `it cannot be read beyond offset ${offset}`)
     const { leaderId, leaderEpoch: currentLeaderEpoch } = process.client.view.leadership(log.topic, log.index)!
     const partition = { partition: log.index, fetchOffset: offset, partitionMaxBytes: 1 << 20, currentLeaderEpoch }
     const topics = [{ topic: log.topic, topicId: process.client.view.topicId(log.topic), partitions: [partition] }]

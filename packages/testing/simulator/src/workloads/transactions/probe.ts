@@ -5,7 +5,7 @@ import type { TransactionLog } from './transaction-log.ts'
 import type { TransactionalClientOptions } from './producer-state.ts'
 import { TransactionalClient } from './transactional-client.ts'
 
-const TRIES_MAX = 5
+const ATTEMPTS_MAX = 5
 
 /** L1: when everything is healed, a new process takes over a transactional id, and commits. */
 export async function commitOnce(
@@ -19,9 +19,9 @@ export async function commitOnce(
   const { history, producer, logs } = options
   const client = new TransactionalClient(process, history, producer)
   await client.initialize()
-  for (let triesLeft = TRIES_MAX; triesLeft > 0; triesLeft--) {
+  for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
     const transaction = client.begin()
-    const deliveries = logs.map((log) => ({ log, values: [`last ${triesLeft}`] }))
+    const deliveries = logs.map((log) => ({ log, values: [`last ${attemptsLeft}`] }))
     const step = await client.write(transaction, deliveries)
     if (client.clockRefuses) return
     const end = await client.end(transaction, step === 'done')

@@ -105,11 +105,11 @@ async function sendOnce(
     if (leaderId >= 0) view.hint(log.topic, log.index, answer.currentLeader)
     if (answer.errorCode === ErrorCode.INVALID_TIMESTAMP) client.clockRefuses = true
     if (answer.errorCode === ErrorCode.NONE) history.accepted(transaction, `a batch for ${log.name}`, fencedBefore)
-    return judge(log, { send, answer, transaction })
+    return verify(log, { send, answer, transaction })
   })
 }
 
-function judge(
+function verify(
   log: TransactionLog,
   {
     send,

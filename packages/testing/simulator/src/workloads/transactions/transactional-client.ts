@@ -54,7 +54,7 @@ export class TransactionalClient implements ProducerState {
       if (response !== undefined && errorCode === ErrorCode.NONE) {
         const { producerId, producerEpoch } = response
         this.history.initialized(transactionalId, { producerId, producerEpoch }, fencedBefore)
-        this.#goOn({ producerId, producerEpoch })
+        this.#proceed({ producerId, producerEpoch })
         this.needsEpoch = false
         return 'done'
       }
@@ -113,7 +113,7 @@ export class TransactionalClient implements ProducerState {
       if (response !== undefined && errorCode === ErrorCode.NONE) {
         this.history.accepted(transaction, committed ? 'the commit' : 'the abort', unclear ? undefined : fencedBefore)
         if (committed) transaction.outcome = 'committed'
-        if (implicit) this.#goOn(response)
+        if (implicit) this.#proceed(response)
         return 'done'
       }
       // After a timeout an older producer is fenced; one that bumps epochs is told that the outcome is another.
@@ -132,7 +132,7 @@ export class TransactionalClient implements ProducerState {
   }
 
   /** A new epoch: sequences begin anew. */
-  #goOn({ producerId, producerEpoch }: ProducerIdentity): void {
+  #proceed({ producerId, producerEpoch }: ProducerIdentity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()
   }

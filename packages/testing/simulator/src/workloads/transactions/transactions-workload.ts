@@ -8,8 +8,8 @@ import { copy, COPY_GROUP } from './copier.ts'
 import { commitOnce } from './probe.ts'
 import { readWhole, waitUntilEnded } from './final-reading.ts'
 import { stableOffset } from './group-position.ts'
-import { judgeCopy, judgeLog, judgeTransactions, judgeView, type LogVerdict } from './judgement.ts'
-import { type Life, Seat } from './seat.ts'
+import { checkCopy, checkLog, checkTransactions, checkView, type LogVerdict } from './final-checks.ts'
+import { type Life, ProducerSlot } from './producer-slot.ts'
 import { TransactionHistory } from './transaction-history.ts'
 import type { TransactionLog } from './transaction-log.ts'
 import { write } from './writer.ts'
@@ -38,7 +38,7 @@ class TransactionsWorkload implements Workload {
   readonly #topics: readonly string[]
   readonly #history: TransactionHistory
   readonly #views = new Map<TransactionLog, CommittedView>()
-  readonly #seats: readonly Seat[]
+  readonly #slots: readonly ProducerSlot[]
   readonly #reader: ClientProcess
   readonly #timeoutMs: number
   #running = false
@@ -50,17 +50,17 @@ class TransactionsWorkload implements Workload {
     this.#history = new TransactionHistory(shape)
     for (const log of this.#history.logs) this.#views.set(log, new CommittedView())
     this.#timeoutMs = 1500 + this.#world.random.int(3000)
-    this.#seats = this.#createSeats(worlds)
+    this.#slots = this.#createSlots(worlds)
     this.#reader = new ClientProcess(worlds.at(-1)!, { name: 'committed-reader', topics: this.#topics })
   }
 
   get idle(): boolean {
-    return !this.#running && this.#readersLeft === 0 && this.#seats.every(({ idle }) => idle)
+    return !this.#running && this.#readersLeft === 0 && this.#slots.every(({ idle }) => idle)
   }
 
   start(): void {
     this.#running = true
-    for (const seat of this.#seats) seat.start()
+    for (const slot of this.#slots) slot.start()
     const { logs } = this.#history
     const { random } = this.#world
     const read = [logs[random.int(logs.length)]!, logs.at(-1)!]
@@ -69,12 +69,12 @@ class TransactionsWorkload implements Workload {
 
   stop(): void {
     this.#running = false
-    for (const seat of this.#seats) seat.stop()
+    for (const slot of this.#slots) slot.stop()
   }
 
   counts(): Readonly<Record<string, number>> {
     const totals: Record<string, number> = {}
-    for (const { counts } of this.#seats) {
+    for (const { counts } of this.#slots) {
       for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count
     }
     const { transactions } = this.#history
@@ -94,24 +94,24 @@ class TransactionsWorkload implements Workload {
     await process.learnTopics()
     const { logs } = this.#history
     await waitUntilEnded(process, logs, process.nowMs + this.#timeoutMs + GRACE_MS)
-    for (const { options } of this.#seats) {
+    for (const { options } of this.#slots) {
       await commitOnce(process, { history: this.#history, producer: options, logs })
     }
     await waitUntilEnded(process, logs, process.nowMs + this.#timeoutMs + GRACE_MS)
     const verdicts = new Map<TransactionLog, LogVerdict>()
     for (const log of this.#history.logs) {
-      verdicts.set(log, judgeLog(this.#history, log, await readWhole(process, log)))
+      verdicts.set(log, checkLog(this.#history, log, await readWhole(process, log)))
     }
-    const committedTransactions = judgeTransactions(this.#history, verdicts)
+    const committedTransactions = checkTransactions(this.#history, verdicts)
     for (const [log, verdict] of verdicts) {
-      judgeView(log, await this.#readAgain(process, log, verdict), verdict)
-      judgeView(log, this.#views.get(log)!, verdict)
+      checkView(log, await this.#readAgain(process, log, verdict), verdict)
+      checkView(log, this.#views.get(log)!, verdict)
     }
     const groupCoordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: COPY_GROUP })
     for (const log of this.#history.logsOf(transactionTopics.input)) {
       const offset = await stableOffset(process, { groupId: COPY_GROUP, groupCoordinator, log })
       const committedInput = verdicts.get(log)!.committed
-      judgeCopy(log, { committedInput, committedTransactions, committedOffset: Math.max(offset, 0) })
+      checkCopy(log, { committedInput, committedTransactions, committedOffset: Math.max(offset, 0) })
     }
     process.die()
   }
@@ -145,22 +145,22 @@ class TransactionsWorkload implements Workload {
     this.#readersLeft--
   }
 
-  #createSeats(worlds: readonly ClientWorld[]): Seat[] {
+  #createSlots(worlds: readonly ClientWorld[]): ProducerSlot[] {
     const { random } = this.#world
     const inputs = this.#history.logsOf(transactionTopics.input)
     const outputs = this.#history.logsOf(transactionTopics.output)
     const viewOf = (log: TransactionLog): CommittedView => this.#views.get(log)!
     const intervalMs = pick(random, [50, 150, 400])
     const writers = Array.from({ length: pick(random, [1, 2]) }, (_, index) =>
-      this.#seat(worlds, `writer-${index}`, (client, seat) => write(client, seat, { logs: inputs, intervalMs }))
+      this.#slot(worlds, `writer-${index}`, (client, slot) => write(client, slot, { logs: inputs, intervalMs }))
     )
-    const copyLife: Life = (client, seat) => copy(client, seat, { inputs, outputs, viewOf, intervalMs })
-    return [...writers, this.#seat(worlds, 'copier', copyLife)]
+    const copyLife: Life = (client, slot) => copy(client, slot, { inputs, outputs, viewOf, intervalMs })
+    return [...writers, this.#slot(worlds, 'copier', copyLife)]
   }
 
-  #seat(worlds: readonly ClientWorld[], transactionalId: string, life: Life): Seat {
+  #slot(worlds: readonly ClientWorld[], transactionalId: string, life: Life): ProducerSlot {
     const { random } = this.#world
-    return new Seat({
+    return new ProducerSlot({
       transactionalId,
       timeoutMs: this.#timeoutMs,
       implicit: random.int(3) > 0,

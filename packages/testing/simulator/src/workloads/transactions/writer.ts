@@ -1,5 +1,5 @@
 import type { Random } from '@gregor/base'
-import type { Seat } from './seat.ts'
+import type { ProducerSlot } from './producer-slot.ts'
 import type { Transaction } from './transaction.ts'
 import type { Step } from './producer-state.ts'
 import type { Delivery, TransactionalClient } from './transactional-client.ts'
@@ -8,30 +8,30 @@ import type { TransactionLog } from './transaction-log.ts'
 const RECORDS_MAX = 3
 /** Of 100 transactions. */
 const ABORTS_OF_100 = 20
-const DAWDLES_OF_100 = 4
+const STALLS_OF_100 = 4
 /** These end at once, while the transaction before may still be on its way into the partitions. */
 const IDLE_OF_100 = 10
 
 /** The life of a producer that writes to some partitions in each transaction, and commits most of them. */
 export async function write(
   client: TransactionalClient,
-  seat: Seat,
+  slot: ProducerSlot,
   { logs, intervalMs }: { readonly logs: readonly TransactionLog[]; readonly intervalMs: number }
 ): Promise<void> {
   const { process } = client
   const { random } = process.world
   if ((await client.initialize()) !== 'done') return
-  while (seat.running) {
+  while (slot.running) {
     const idle = random.int(100) < IDLE_OF_100
     if (!idle) await process.sleep(1 + random.int(2 * intervalMs))
-    if (!seat.running) return
-    seat.endanger(process)
+    if (!slot.running) return
+    slot.endanger(process)
     const transaction = client.begin()
     let step: Step = 'done'
     for (let rounds = idle ? 0 : 1 + random.int(2); rounds > 0 && step === 'done'; rounds--) {
       step = await client.write(transaction, drawDeliveries(random, logs))
     }
-    if (random.int(100) < DAWDLES_OF_100) await process.sleep(client.options.timeoutMs * 1.3)
+    if (random.int(100) < STALLS_OF_100) await process.sleep(client.options.timeoutMs * 1.3)
     const commit = step === 'done' && !idle && random.int(100) >= ABORTS_OF_100
     if (step === 'fenced' || !(await finish(client, transaction, commit))) return
   }

@@ -23,7 +23,7 @@ export class SentAcknowledgements {
     this.#decisions = groupBy(inOrder, ({ partition }) => partition)
     for (const [partition, some] of this.#decisions) {
       const sent = some.map(({ delivery, verdict }) => {
-        const acknowledgement: Acknowledgement = { verdict, sentMs, outcome: 'unknown', answeredMs: Infinity }
+        const acknowledgement: Acknowledgement = { verdict, sentMs, outcome: 'unknown', respondedMs: Infinity }
         delivery.acknowledgements.push(acknowledgement)
         return acknowledgement
       })
@@ -52,10 +52,10 @@ export class SentAcknowledgements {
   }
 
   /** Returns whether something is confirmed. */
-  answer(partition: number, errorCode: number, answeredMs: number): boolean {
+  answer(partition: number, errorCode: number, respondedMs: number): boolean {
     const sent = this.#sent.get(partition) ?? []
     for (const acknowledgement of sent) {
-      acknowledgement.answeredMs = answeredMs
+      acknowledgement.respondedMs = respondedMs
       if (errorCode === ErrorCode.NONE) acknowledgement.outcome = 'confirmed'
       if (errorCode === ErrorCode.INVALID_RECORD_STATE) acknowledgement.outcome = 'refused'
     }

@@ -10,7 +10,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { type ClientProcess, CoordinatorKind } from '../../client/client-process.ts'
 import { CoordinatorLink } from '../../client/coordinator-link.ts'
 import { checkCode } from '../../history/codes.ts'
-import { groupConfigs, type GroupSettings, type QueueSurroundings, queueTopics } from '../settings.ts'
+import { groupConfigs, type GroupSettings, type QueueEnvironment, queueTopics } from '../settings.ts'
 
 const SET = 0
 
@@ -44,15 +44,15 @@ export class GroupAdmin {
     const question = { api: DescribeConfigsApi, message: { resources: [{ ...resource, configurationKeys: null }] } }
     for (const nodeId of process.world.brokerIds) {
       for (;;) {
-        const told = (await process.ask(nodeId, question))?.results[0]?.configs ?? []
-        if (configs.every(({ name, value }) => told.some((one) => one.name === name && one.value === value))) break
+        const reported = (await process.ask(nodeId, question))?.results[0]?.configs ?? []
+        if (configs.every(({ name, value }) => reported.some((one) => one.name === name && one.value === value))) break
         await process.pause()
       }
     }
   }
 
   /** Asks until the group is empty and has these start offsets, by partition. Tells whether every request was answered. */
-  async reset(startOffsets: readonly number[], onStep: QueueSurroundings['onStep']): Promise<boolean> {
+  async reset(startOffsets: readonly number[], onStep: QueueEnvironment['onStep']): Promise<boolean> {
     const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }
     for (let allAnswered = true, failures = 0; ; failures++) {

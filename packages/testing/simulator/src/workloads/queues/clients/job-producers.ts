@@ -3,7 +3,7 @@ import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { ClientWorld } from '../../../types.ts'
 import { ClientProcess } from '../../client/client-process.ts'
 import { checkCode } from '../../history/codes.ts'
-import { Seat } from '../../transactions/seat.ts'
+import { ProducerSlot } from '../../transactions/producer-slot.ts'
 import { TransactionHistory } from '../../transactions/transaction-history.ts'
 import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
@@ -22,7 +22,7 @@ const HOUR_MS = 3_600_000
 export class JobProducers {
   readonly #process: ClientProcess
   readonly #settings: QueueSettings
-  readonly #seat: Seat | undefined
+  readonly #slot: ProducerSlot | undefined
   #running = false
   #busy = false
   #made = 0
@@ -30,16 +30,16 @@ export class JobProducers {
   constructor(world: ClientWorld, settings: QueueSettings) {
     this.#process = new ClientProcess(world, { name: 'jobs-producer', topics: [queueTopics.jobs] })
     this.#settings = settings
-    this.#seat = settings.transactions ? this.#createSeat(world) : undefined
+    this.#slot = settings.transactions ? this.#createSlot(world) : undefined
   }
 
   get idle(): boolean {
-    return !this.#busy && this.#seat?.idle !== false
+    return !this.#busy && this.#slot?.idle !== false
   }
 
   start(): void {
     this.#running = this.#busy = true
-    this.#seat?.start()
+    this.#slot?.start()
     this.#process.live(async () => {
       await this.#process.learnTopics()
       while (this.#running) await this.#writeBatch()
@@ -50,7 +50,7 @@ export class JobProducers {
 
   stop(): void {
     this.#running = false
-    this.#seat?.stop()
+    this.#slot?.stop()
   }
 
   async #writeBatch(): Promise<void> {
@@ -85,10 +85,10 @@ export class JobProducers {
     return { key: random.int(10) === 0 ? null : Buffer.from(`key-${random.int(this.#settings.keys)}`), headers }
   }
 
-  #createSeat(world: ClientWorld): Seat {
+  #createSlot(world: ClientWorld): ProducerSlot {
     const history = new TransactionHistory(queueShape(this.#settings))
     const writing = { logs: history.logsOf(queueTopics.jobs), intervalMs: 2 * this.#settings.intervalMs }
-    return new Seat({
+    return new ProducerSlot({
       transactionalId: 'jobs-writer',
       timeoutMs: 1500,
       implicit: true,
@@ -97,7 +97,7 @@ export class JobProducers {
       topics: [queueTopics.jobs],
       worlds: [world],
       history,
-      life: (client, seat) => write(client, seat, writing)
+      life: (client, slot) => write(client, slot, writing)
     })
   }
 }

@@ -11,7 +11,7 @@ import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import type { ClientProcess } from '../../client/client-process.ts'
 import type { Leadership } from '../../client/cluster-view.ts'
-import { goodBeginning } from '../../client/good-beginning.ts'
+import { validPrefix } from '../../client/valid-prefix.ts'
 import { checkCode } from '../../history/codes.ts'
 import type { LogRecord } from '../history.ts'
 import { DECOMPRESSED_BYTES_MAX } from './share-session.ts'
@@ -74,7 +74,7 @@ export class LogCopy {
     const data = response?.responses[0]?.partitions[0]
     if (data !== undefined) checkCode('Fetch', data.errorCode, process.name)
     if (data?.errorCode !== ErrorCode.NONE) return Infinity
-    this.#take(goodBeginning(data.records))
+    this.#take(validPrefix(data.records))
     return data.highWatermark
   }
 

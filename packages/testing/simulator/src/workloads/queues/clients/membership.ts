@@ -4,7 +4,7 @@ import { Violation } from '../../../types.ts'
 import { type ClientProcess, CoordinatorKind } from '../../client/client-process.ts'
 import { CoordinatorLink } from '../../client/coordinator-link.ts'
 import { checkCode } from '../../history/codes.ts'
-import { type QueueSurroundings, queueTopics } from '../settings.ts'
+import { type QueueEnvironment, queueTopics } from '../settings.ts'
 
 const JOINING = 0
 const LEAVING = -1
@@ -17,11 +17,11 @@ export class Membership {
   assigned: readonly number[] = []
   readonly #process: ClientProcess
   readonly #coordinator: CoordinatorLink
-  readonly #onStep: QueueSurroundings['onStep']
+  readonly #onStep: QueueEnvironment['onStep']
   #epoch = JOINING
   #hasFailed = false
 
-  constructor(process: ClientProcess, groupId: string, onStep: QueueSurroundings['onStep']) {
+  constructor(process: ClientProcess, groupId: string, onStep: QueueEnvironment['onStep']) {
     this.#process = process
     this.#onStep = onStep
     this.groupId = groupId

@@ -3,15 +3,15 @@ import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge
 import { type PartitionData, ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { Violation } from '../../../types.ts'
 import type { ClientProcess } from '../../client/client-process.ts'
-import { goodBeginning } from '../../client/good-beginning.ts'
+import { validPrefix } from '../../client/valid-prefix.ts'
 import { checkCode } from '../../history/codes.ts'
-import type { AnsweredFetch, QueueHistory } from '../history.ts'
-import { type QueueSurroundings, queueTopics } from '../settings.ts'
+import type { CompletedFetch, QueueHistory } from '../history.ts'
+import { type QueueEnvironment, queueTopics } from '../settings.ts'
 import { type Decision, type Held, SentAcknowledgements } from './acknowledgements.ts'
 import type { Membership } from './membership.ts'
 
 /** How a worker fetches. */
-export interface FetchHabits {
+export interface FetchSettings {
   /** Of ShareFetch and ShareAcknowledge. */
   readonly version: number
   /** The acquire mode `record_limit` of version 2 (KIP-1206). */
@@ -24,10 +24,10 @@ export interface FetchHabits {
 export interface SessionOptions {
   readonly nodeId: number
   readonly member: Pick<Membership, 'groupId' | 'memberId'>
-  readonly habits: FetchHabits
+  readonly fetchSettings: FetchSettings
   /** By partition. */
   readonly histories: readonly QueueHistory[]
-  readonly onStep: QueueSurroundings['onStep']
+  readonly onStep: QueueEnvironment['onStep']
 }
 
 const CLOSING = -1
@@ -54,8 +54,8 @@ export class ShareSession {
 
   /** Fetches from these partitions. The acknowledgements travel with it, and if one renews a lock nothing is fetched. */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
-    const { nodeId, habits, histories, onStep } = this.#options
-    const askedMs = this.#nowMs
+    const { nodeId, fetchSettings, histories, onStep } = this.#options
+    const requestedMs = this.#nowMs
     const sent = this.#send(decisions)
     const isRenewAck = renews(decisions)
     const message = { ...this.#fetchMessage(wanted, sent), isRenewAck, ...(isRenewAck && NO_RECORDS) }
@@ -63,10 +63,10 @@ export class ShareSession {
     for (const history of fetched) history.unansweredFetches++
     this.hasErrors = false
     onStep('fetch', nodeId)
-    const response = await this.#process.ask(nodeId, { api: ShareFetchApi, version: habits.version, message })
+    const response = await this.#process.ask(nodeId, { api: ShareFetchApi, version: fetchSettings.version, message })
     if (response !== undefined) for (const history of fetched) history.unansweredFetches--
-    if (!this.#isAnswered(response, askedMs)) return []
-    const fetch = { worker: this.#process.name, nodeId, askedMs, answeredMs: this.#nowMs, session: this }
+    if (!this.#isAnswered(response, requestedMs)) return []
+    const fetch = { worker: this.#process.name, nodeId, requestedMs, respondedMs: this.#nowMs, session: this }
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
@@ -77,7 +77,7 @@ export class ShareSession {
         return this.#takeRecords(data, fetch)
       })
     )
-    if (habits.exact && held.length > message.maxRecords) {
+    if (fetchSettings.exact && held.length > message.maxRecords) {
       throw new Violation('Q8', `${fetch.worker} requested ${message.maxRecords} records and got ${held.length}`)
     }
     if (held.length > 0) onStep('delivered', nodeId)
@@ -94,13 +94,17 @@ export class ShareSession {
   }
 
   async #acknowledge(decisions: readonly Decision[], shareSessionEpoch: number): Promise<void> {
-    const { nodeId, habits } = this.#options
-    const askedMs = this.#nowMs
+    const { nodeId, fetchSettings } = this.#options
+    const requestedMs = this.#nowMs
     const sent = this.#send(decisions)
     const topics = this.#topicsOf(sent.partitions, sent)
     const message = { ...this.#identity, shareSessionEpoch, isRenewAck: renews(decisions), topics }
-    const response = await this.#process.ask(nodeId, { api: ShareAcknowledgeApi, version: habits.version, message })
-    if (!this.#isAnswered(response, askedMs)) return
+    const response = await this.#process.ask(nodeId, {
+      api: ShareAcknowledgeApi,
+      version: fetchSettings.version,
+      message
+    })
+    if (!this.#isAnswered(response, requestedMs)) return
     for (const { partitions } of response.responses) for (const data of partitions) this.#takeOutcome(sent, data)
   }
 
@@ -113,7 +117,7 @@ export class ShareSession {
 
   /** Names only the partitions that are new, go, or have acknowledgements. */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
-    const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.habits
+    const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions
     this.#partitions = [...new Set([...wanted, ...sent.partitions])]
     const named = this.#partitions.filter((one) => !before.includes(one) || sent.partitions.includes(one))
@@ -142,10 +146,10 @@ export class ShareSession {
 
   #isAnswered<Response extends { readonly errorCode: number }>(
     response: Response | undefined,
-    askedMs: number
+    requestedMs: number
   ): response is Response {
     if (response !== undefined) checkCode('ShareSession', response.errorCode, this.#process.name)
-    if (response?.errorCode === ErrorCode.NONE) this.aliveUntilMs = askedMs
+    if (response?.errorCode === ErrorCode.NONE) this.aliveUntilMs = requestedMs
     else this.isBroken = true
     return !this.isBroken
   }
@@ -157,7 +161,7 @@ export class ShareSession {
     if (sent.answer(partitionIndex, errorCode, this.#nowMs)) onStep('confirmed', nodeId)
   }
 
-  #takeRecords(data: PartitionData, fetch: AnsweredFetch): Held[] {
+  #takeRecords(data: PartitionData, fetch: CompletedFetch): Held[] {
     const { partitionIndex: partition, errorCode, currentLeader, acquiredRecords } = data
     checkCode('ShareFetch', errorCode, `${fetch.worker}, partition ${partition}`)
     if (errorCode !== ErrorCode.NONE) {
@@ -199,7 +203,7 @@ const renews = (decisions: readonly Decision[]): boolean => decisions.some(({ ve
 
 /** By offset. */
 function recordsIn(batches: Buffer): { readonly records: Map<number, KafkaRecord>; readonly isWhole: boolean } {
-  const good = goodBeginning(batches)
+  const good = validPrefix(batches)
   const records = new Map<number, KafkaRecord>()
   for (const { position: at } of batchesOf(good)) {
     for (const record of recordsOf(good, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })) {

@@ -2,29 +2,29 @@ import type { Random } from '@gregor/base'
 import type { ClientWorld } from '../../../types.ts'
 import { ClientProcess } from '../../client/client-process.ts'
 import type { Delivery, QueueHistory, Verdict } from '../history.ts'
-import { type GroupSettings, type QueueSurroundings, queueTopics } from '../settings.ts'
+import { type GroupSettings, type QueueEnvironment, queueTopics } from '../settings.ts'
 import type { Decision, Held } from './acknowledgements.ts'
 import { Membership } from './membership.ts'
-import { type FetchHabits, ShareSession } from './share-session.ts'
+import { type FetchSettings, ShareSession } from './share-session.ts'
 
 export interface WorkerOptions {
   readonly name: string
   readonly group: GroupSettings
   /** By partition. */
   readonly histories: readonly QueueHistory[]
-  readonly onStep: QueueSurroundings['onStep']
+  readonly onStep: QueueEnvironment['onStep']
   /** Has mishaps, releases and rejects; otherwise it accepts everything at once. */
-  readonly lively: boolean
+  readonly activeMember: boolean
   readonly counts: WorkerCounts
   /** Its process has ended, in whatever way. */
-  readonly onOver: () => void
+  readonly onFinished: () => void
 }
 
 export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, workerLeaves: 0 })
 type WorkerCounts = ReturnType<typeof newWorkerCounts>
 
 /** Of 100 answers with records. */
-const MISHAPS = {
+const WORKER_FAULTS = {
   dies: 2,
   hangsUp: 2,
   leaves: 2,
@@ -45,7 +45,7 @@ export class Worker {
   readonly #options: WorkerOptions
   readonly #random: Random
   readonly #membership: Membership
-  readonly #habits: FetchHabits
+  readonly #fetchSettings: FetchSettings
   /** Brokers at which it has a session. */
   readonly #serving = new Set<number>()
   #leaving = false
@@ -55,7 +55,7 @@ export class Worker {
     this.#options = options
     this.#random = world.random
     this.#membership = new Membership(this.#process, options.group.groupId, options.onStep)
-    this.#habits = drawHabits(world.random, options.lively)
+    this.#fetchSettings = drawFetchSettings(world.random, options.activeMember)
   }
 
   start(): void {
@@ -65,7 +65,7 @@ export class Worker {
   kill(): void {
     if (!this.#process.alive) return
     this.#process.die()
-    this.#options.onOver()
+    this.#options.onFinished()
   }
 
   /** Closes its sessions, leaves the group, and ends. */
@@ -94,7 +94,7 @@ export class Worker {
   /** The life of one session. */
   async #serve(nodeId: number): Promise<void> {
     const { histories, onStep } = this.#options
-    const options = { nodeId, member: this.#membership, habits: this.#habits, histories, onStep }
+    const options = { nodeId, member: this.#membership, fetchSettings: this.#fetchSettings, histories, onStep }
     const session = new ShareSession(this.#process, options)
     const held = new Map<string, Held>()
     let decisions: Decision[] = []
@@ -117,24 +117,24 @@ export class Worker {
 
   /** Works on what it holds, and takes out of `held` what it has decided or forgotten. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
-    const { lively, group, counts } = this.#options
-    const mishap = lively ? this.#drawMishap() : undefined
-    if (lively) await this.#process.sleep(1 + this.#random.int(WORK_MS_MAX))
-    if (mishap === 'dies') {
+    const { activeMember, group, counts } = this.#options
+    const fault = activeMember ? this.#drawFault() : undefined
+    if (activeMember) await this.#process.sleep(1 + this.#random.int(WORK_MS_MAX))
+    if (fault === 'dies') {
       counts.workerDeaths++
       this.kill()
       // A dead process never wakes.
       await this.#process.sleep(1)
     }
-    if (mishap === 'hangsUp') this.#hangUp()
-    if (mishap === 'leaves') this.leave()
-    if (mishap === 'neverAcknowledges') held.clear()
-    if (mishap === 'dawdles') await this.#process.sleep(group.lockMs * 1.2)
-    if (mishap === 'meddles') await this.#meddle(session, [...held.values()][0]!.partition)
-    if (mishap === 'renews' && this.#habits.version >= 2) await this.#workLong(session, [...held.values()])
+    if (fault === 'hangsUp') this.#disconnect()
+    if (fault === 'leaves') this.leave()
+    if (fault === 'neverAcknowledges') held.clear()
+    if (fault === 'dawdles') await this.#process.sleep(group.lockMs * 1.2)
+    if (fault === 'meddles') await this.#releaseForeignRecord(session, [...held.values()][0]!.partition)
+    if (fault === 'renews' && this.#fetchSettings.version >= 2) await this.#workLong(session, [...held.values()])
     const decisions: Decision[] = []
     for (const [name, one] of held) {
-      if (mishap === 'keepsSome' && this.#random.int(2) === 0) continue
+      if (fault === 'keepsSome' && this.#random.int(2) === 0) continue
       held.delete(name)
       decisions.push({ ...one, verdict: this.#decide(one.delivery) })
     }
@@ -142,7 +142,7 @@ export class Worker {
   }
 
   /** Releases a record that only other workers have had. No history notes that, because it must have no effect. */
-  async #meddle(session: ShareSession, partition: number): Promise<void> {
+  async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round
     const own = new Set(deliveries.filter(({ fetch }) => fetch.worker === name).map(({ offset }) => offset))
@@ -164,24 +164,26 @@ export class Worker {
 
   #decide({ offset, record }: Delivery): Verdict {
     if (record === undefined) return 'release'
-    if (!this.#options.lively) return 'accept'
+    if (!this.#options.activeMember) return 'accept'
     // Poison: no worker can do these.
     if (offset % 13 === 5) return 'release'
-    const fate = this.#random.int(100)
-    return fate < 8 ? 'reject' : fate < 22 ? 'release' : 'accept'
+    const outcome = this.#random.int(100)
+    return outcome < 8 ? 'reject' : outcome < 22 ? 'release' : 'accept'
   }
 
-  #drawMishap(): keyof typeof MISHAPS | undefined {
+  #drawFault(): keyof typeof WORKER_FAULTS | undefined {
     let left = this.#random.int(100)
-    return (Object.keys(MISHAPS) as (keyof typeof MISHAPS)[]).find((mishap) => (left -= MISHAPS[mishap]) < 0)
+    return (Object.keys(WORKER_FAULTS) as (keyof typeof WORKER_FAULTS)[]).find(
+      (fault) => (left -= WORKER_FAULTS[fault]) < 0
+    )
   }
 
   #maybeCut(): void {
-    if (!this.#options.lively || this.#random.int(100) >= CUTS_OF_100) return
-    this.#process.world.scheduler.after(1 + this.#random.int(CUT_MS_MAX), () => this.#hangUp())
+    if (!this.#options.activeMember || this.#random.int(100) >= CUTS_OF_100) return
+    this.#process.world.scheduler.after(1 + this.#random.int(CUT_MS_MAX), () => this.#disconnect())
   }
 
-  #hangUp(): void {
+  #disconnect(): void {
     this.#options.counts.workerHangUps++
     this.#process.client.close()
   }
@@ -195,8 +197,8 @@ export class Worker {
   }
 }
 
-function drawHabits(random: Random, lively: boolean): FetchHabits {
-  if (!lively) return { version: 2, exact: false, maxRecords: 500, maxBytes: 1 << 20, maxWaitMs: 500 }
+function drawFetchSettings(random: Random, activeMember: boolean): FetchSettings {
+  if (!activeMember) return { version: 2, exact: false, maxRecords: 500, maxBytes: 1 << 20, maxWaitMs: 500 }
   const version = random.int(3) === 0 ? 1 : 2
   return {
     version,

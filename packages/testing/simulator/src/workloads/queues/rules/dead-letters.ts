@@ -19,7 +19,7 @@ export function lettersByRecord({ history, deadLetters }: Evidence): Map<number,
 }
 
 /** Q9: each dead letter is of a record that had to die, and says the truth about it. */
-export function judgeDeadLetters(evidence: Evidence): void {
+export function checkDeadLetters(evidence: Evidence): void {
   const { history } = evidence
   const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, tries: byRecord(deliveries) }))
   for (const [offset, letters] of lettersByRecord(evidence)) {

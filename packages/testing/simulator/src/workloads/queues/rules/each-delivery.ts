@@ -2,7 +2,7 @@ import { type Delivery, describeDelivery, type LogRecord, timeOf } from '../hist
 import { contentOf, type Evidence, timeHeader } from './evidence.ts'
 
 /** What every delivery must fulfil, whatever the others were. */
-export function judgeDelivery(evidence: Evidence, delivery: Delivery): void {
+export function checkDelivery(evidence: Evidence, delivery: Delivery): void {
   const { history, records } = evidence
   const { deliveryLimit, readCommitted } = history.group
   const fail = (invariant: string, what: string): never => {
@@ -24,7 +24,7 @@ function whyUntimely(evidence: Evidence, { fetch }: Delivery, record: LogRecord)
   const { leastMs, mostMs } = evidence.clocks.get(fetch.nodeId)!
   const deliverAtMs = timeHeader(evidence, record, 'deliver-at') ?? -Infinity
   const expiresAtMs = timeHeader(evidence, record, 'expires-at') ?? Infinity
-  if (fetch.answeredMs + mostMs < deliverAtMs) return `is due at ${timeOf(deliverAtMs)}`
-  if (fetch.askedMs + leastMs > expiresAtMs) return `expired at ${timeOf(expiresAtMs)}`
+  if (fetch.respondedMs + mostMs < deliverAtMs) return `is due at ${timeOf(deliverAtMs)}`
+  if (fetch.requestedMs + leastMs > expiresAtMs) return `expired at ${timeOf(expiresAtMs)}`
   return undefined
 }

@@ -31,12 +31,13 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   if (resetTo === undefined) return deliveries
   const proofs = deliveries.flatMap((delivery) => {
     const saved = confirmed(delivery, 'accept', 'release', 'reject')
-    const isProof = saved !== undefined && !mayBeDeleted(evidence, delivery, saved.answeredMs)
-    return isProof ? [{ delivery, atMs: saved.answeredMs }] : []
+    const isProof = saved !== undefined && !mayBeDeleted(evidence, delivery, saved.respondedMs)
+    return isProof ? [{ delivery, atMs: saved.respondedMs }] : []
   })
   return deliveries.filter((one) =>
     proofs.some(
-      ({ delivery, atMs }) => delivery === one || (atMs < one.fetch.askedMs && delivery.leaderEpoch <= one.leaderEpoch)
+      ({ delivery, atMs }) =>
+        delivery === one || (atMs < one.fetch.requestedMs && delivery.leaderEpoch <= one.leaderEpoch)
     )
   )
 }
@@ -67,10 +68,10 @@ export function timeHeader(
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE
-  let untilMs = fetch.askedMs + lockMs
-  for (const { verdict, outcome, sentMs, answeredMs } of acknowledgements) {
+  let untilMs = fetch.requestedMs + lockMs
+  for (const { verdict, outcome, sentMs, respondedMs } of acknowledgements) {
     // Only the holder of a lock gets a confirmation, however late it comes.
-    const isProof = outcome === 'confirmed' && !mayBeDeleted(evidence, delivery, answeredMs)
+    const isProof = outcome === 'confirmed' && !mayBeDeleted(evidence, delivery, respondedMs)
     if (isProof) untilMs = verdict === 'renew' ? sentMs + lockMs : sentMs
     else if (verdict !== 'renew' && outcome !== 'refused') untilMs = Math.min(untilMs, sentMs)
   }

@@ -3,7 +3,7 @@ import { type Delivery, describeDelivery, type Round } from '../history.ts'
 import { certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
 /** Q6: when a record is delivered, no earlier one of its key is out, and none comes out later. */
-export function judgeKeyOrder(evidence: Evidence, round: Round): void {
+export function checkKeyOrder(evidence: Evidence, round: Round): void {
   const { history, records } = evidence
   if (!history.group.orderedByKey) return
   const byKey = groupBy(certainDeliveries(evidence, round), ({ offset }) => records.get(offset)!.key?.toString())
@@ -18,11 +18,11 @@ export function judgeKeyOrder(evidence: Evidence, round: Round): void {
 }
 
 function overtakes(evidence: Evidence, later: Delivery, earlier: Delivery): boolean {
-  const { answeredMs } = later.fetch
-  if (earlier.leaderEpoch < later.leaderEpoch || mayBeDeleted(evidence, earlier, answeredMs)) return false
+  const { respondedMs } = later.fetch
+  if (earlier.leaderEpoch < later.leaderEpoch || mayBeDeleted(evidence, earlier, respondedMs)) return false
   if (earlier.leaderEpoch === later.leaderEpoch) {
-    return earlier.fetch === later.fetch || answeredMs < heldUntilMs(evidence, earlier)
+    return earlier.fetch === later.fetch || respondedMs < heldUntilMs(evidence, earlier)
   }
   // What has expired for one leader need not have for the next.
-  return !mayBeExpired(evidence, evidence.records.get(earlier.offset)!, answeredMs)
+  return !mayBeExpired(evidence, evidence.records.get(earlier.offset)!, respondedMs)
 }

@@ -3,17 +3,17 @@ import { lettersByRecord } from './dead-letters.ts'
 import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
 /** Q1: the group says at `endMs` that it is done with all records, so each must have come to an end of its own. */
-export function judgeEnds(evidence: Evidence, endMs: number): void {
+export function checkNothingLost(evidence: Evidence, endMs: number): void {
   const { history, records } = evidence
   const { group } = history
-  const tries = byRecord(history.round.deliveries)
+  const attempts = byRecord(history.round.deliveries)
   const letters = lettersByRecord(evidence)
-  const startOffset = history.round.resetTo ?? (group.offsetReset === 'earliest' ? 0 : Math.min(...tries.keys()))
+  const startOffset = history.round.resetTo ?? (group.offsetReset === 'earliest' ? 0 : Math.min(...attempts.keys()))
   for (const record of records.values()) {
     const { offset, aborted } = record
     if (offset < startOffset || (aborted && group.readCommitted) || mayBeDeleted(evidence, record, endMs)) continue
     if (letters.has(offset)) continue
-    const deliveries = tries.get(offset) ?? []
+    const deliveries = attempts.get(offset) ?? []
     const rejected = deliveries.find((one) => confirmed(one, 'reject') !== undefined)
     if (rejected !== undefined && group.deadLetters !== 'none' && !history.round.mayRestart) {
       throw history.violation('Q9', `${describeDelivery(rejected)} was rejected, but has no dead letter`)
@@ -21,8 +21,8 @@ export function judgeEnds(evidence: Evidence, endMs: number): void {
     if (deliveries.some((one) => mayHave(one, 'accept'))) continue
     if (group.deadLetters === 'none' && mayBeDropped(evidence, { record, deliveries, endMs })) continue
     const last = deliveries.at(-1)
-    const fate = last === undefined ? 'it was never delivered' : `the last delivery was ${describeDelivery(last)}`
-    throw history.violation('Q1', `offset ${offset} was neither accepted nor dead-lettered: ${fate}`)
+    const outcome = last === undefined ? 'it was never delivered' : `the last delivery was ${describeDelivery(last)}`
+    throw history.violation('Q1', `offset ${offset} was neither accepted nor dead-lettered: ${outcome}`)
   }
 }
 

@@ -1,5 +1,5 @@
 /** The replicas that a partition may have in the end, by what was asked for and answered. */
-export class Aims {
+export class MoveTargets {
   readonly #initial: readonly number[]
   /** All that it was ever to have. A cancellation returns to one of them. */
   readonly #ever: Set<string>
@@ -27,10 +27,10 @@ export class Aims {
   }
 
   /** These moves, and cancellations (null), of about the same time will be carried out, in whatever order. */
-  accepted(wishes: readonly (readonly number[] | null)[]): void {
-    const targets = wishes.filter((replicas) => replicas !== null)
+  accepted(requests: readonly (readonly number[] | null)[]): void {
+    const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)
-    const isCancelled = targets.length < wishes.length
+    const isCancelled = targets.length < requests.length
     this.#possible = isCancelled ? this.#ever : new Set([...targets.map(String), ...this.#unanswered])
   }
 

@@ -1,30 +1,30 @@
 import type { ClientWorld } from '../../../types.ts'
 import { QueueHistory } from '../history.ts'
-import type { GroupSettings, QueueSurroundings } from '../settings.ts'
+import type { GroupSettings, QueueEnvironment } from '../settings.ts'
 import { newWorkerCounts, Worker } from './worker.ts'
 
-export interface CrewOptions {
+export interface WorkerPoolOptions {
   readonly group: GroupSettings
   readonly partitions: number
   /** Hosts by turns. */
   readonly worlds: readonly ClientWorld[]
-  readonly onStep: QueueSurroundings['onStep']
+  readonly onStep: QueueEnvironment['onStep']
 }
 
 const RESTART_MS_MAX = 500
 
 /** The workers of one share group: when the process of one ends, another takes its place. */
-export class Crew {
+export class WorkerPool {
   readonly group: GroupSettings
   /** By partition. */
   readonly histories: readonly QueueHistory[]
   readonly counts = newWorkerCounts()
-  readonly #options: CrewOptions
+  readonly #options: WorkerPoolOptions
   readonly #workers = new Set<Worker>()
-  #wanted = { workers: 0, lively: false }
+  #wanted = { workers: 0, activeMember: false }
   #started = 0
 
-  constructor(options: CrewOptions) {
+  constructor(options: WorkerPoolOptions) {
     this.#options = options
     this.group = options.group
     this.histories = Array.from({ length: options.partitions }, (_, index) => new QueueHistory(options.group, index))
@@ -34,7 +34,7 @@ export class Crew {
     return this.#workers.size
   }
 
-  start(wanted: { readonly workers: number; readonly lively: boolean }): void {
+  start(wanted: { readonly workers: number; readonly activeMember: boolean }): void {
     this.#wanted = wanted
     this.#fill()
   }
@@ -51,11 +51,19 @@ export class Crew {
     while (this.size < this.#wanted.workers) {
       const world = worlds[this.#started % worlds.length]!
       const name = `${group.groupId}-worker-${this.#started++}`
-      const onOver = (): void => {
+      const onFinished = (): void => {
         this.#workers.delete(worker)
         if (this.#wanted.workers > 0) world.scheduler.after(1 + world.random.int(RESTART_MS_MAX), () => this.#fill())
       }
-      const worker = new Worker(world, { name, group, histories, onStep, counts, lively: this.#wanted.lively, onOver })
+      const worker = new Worker(world, {
+        name,
+        group,
+        histories,
+        onStep,
+        counts,
+        activeMember: this.#wanted.activeMember,
+        onFinished
+      })
       this.#workers.add(worker)
       worker.start()
     }

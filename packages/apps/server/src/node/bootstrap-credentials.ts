@@ -1,18 +1,18 @@
 import type { Random } from '@gregor/base'
 import { type MetadataRecord, scramCredentialRecord } from '@gregor/metadata'
 import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
-import type { FoundingUser } from '../config/founding-users.ts'
+import type { BootstrapUser } from '../config/bootstrap-users.ts'
 
 /** The records that give a new cluster its first users. */
-export async function foundingCredentials(
-  users: readonly FoundingUser[],
+export async function bootstrapCredentials(
+  users: readonly BootstrapUser[],
   random: Random
 ): Promise<readonly MetadataRecord[]> {
   return Promise.all(users.map((user) => credentialRecord(user, random)))
 }
 
 async function credentialRecord(
-  { user, mechanism, iterations, secret }: FoundingUser,
+  { user, mechanism, iterations, secret }: BootstrapUser,
   random: Random
 ): Promise<MetadataRecord> {
   const salt = 'salt' in secret ? secret.salt : scramSalt(random.bytes(SALT_RANDOM_BYTES))

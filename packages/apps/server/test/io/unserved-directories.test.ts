@@ -2,23 +2,23 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { warnOfUnserved } from '../../src/io/unserved-folders.ts'
+import { warnOfUnserved } from '../../src/io/unserved-directories.ts'
 
-let folder: string
+let directory: string
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'gregor-unserved-'))
+  directory = mkdtempSync(join(tmpdir(), 'gregor-unserved-'))
 })
-afterEach(() => rmSync(folder, { recursive: true, force: true }))
+afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
 const warnings = (...ids: readonly number[]): string[] =>
   warnOfUnserved({
-    file: { logDirs: [folder, join(folder, 'absent')] },
+    file: { logDirs: [directory, join(directory, 'absent')] },
     processes: ids.map((nodeId) => ({ config: { nodeId } }))
   } as never)
 
 test('data of a broker that no longer runs here is told, with what to do', () => {
   expect(warnings(1)).toEqual([])
-  for (const id of ['2', '3', 'lost+found']) mkdirSync(join(folder, 'brokers', id), { recursive: true })
+  for (const id of ['2', '3', 'lost+found']) mkdirSync(join(directory, 'brokers', id), { recursive: true })
   expect(warnings(1, 2, 3)).toEqual([])
   expect(warnings(1, 2)).toEqual([
     expect.stringMatching(

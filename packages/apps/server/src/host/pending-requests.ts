@@ -3,14 +3,14 @@ import type { AdminAnswer } from '../node/admin-answers.ts'
 import type { AdminMessage } from './messages.ts'
 
 /** Requests for metrics and health between a host and one of its processes. Each side may ask the other. */
-export class Questions {
-  readonly #tell: (message: AdminMessage) => void
+export class PendingRequests {
+  readonly #send: (message: AdminMessage) => void
   readonly #answer: (url: string) => Promise<AdminAnswer>
   readonly #waiting = new Map<number, (answer: AdminAnswer | undefined) => void>()
   #asked = 0
 
-  constructor(tell: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminAnswer>) {
-    this.#tell = tell
+  constructor(send: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminAnswer>) {
+    this.#send = send
     this.#answer = answer
   }
 
@@ -18,7 +18,7 @@ export class Questions {
   ask(url: string): Promise<AdminAnswer | undefined> {
     return new Promise((resolve) => {
       this.#waiting.set(this.#asked, resolve)
-      this.#tell({ type: 'ask', id: this.#asked++, url })
+      this.#send({ type: 'ask', id: this.#asked++, url })
     })
   }
 
@@ -27,7 +27,7 @@ export class Questions {
     if (message.type === 'ask') {
       void this.#answer(message.url)
         .catch((error: unknown) => ({ status: 500, text: `${asError(error).message}\n` }))
-        .then((answer) => this.#tell({ type: 'answer', id, answer }))
+        .then((answer) => this.#send({ type: 'answer', id, answer }))
       return
     }
     this.#waiting.get(id)?.(message.answer)

@@ -1,8 +1,8 @@
 import { type ObservedCluster, Violation } from '../../types.ts'
 
 /** Between two looks, and in all: what still moves after healing, such as a group that a member left, comes to rest. */
-const LOOK_EVERY_MS = 250
-const LOOKS_MAX = 40
+const POLL_INTERVAL_MS = 250
+const POLLS_MAX = 40
 
 /** Looks again while the cluster is not yet as it should be; the last word counts. */
 export async function eventually({ clock }: ObservedCluster, check: () => Promise<void> | void): Promise<void> {
@@ -10,9 +10,9 @@ export async function eventually({ clock }: ObservedCluster, check: () => Promis
     try {
       return await check()
     } catch (error) {
-      if (!(error instanceof Violation) || looks >= LOOKS_MAX) throw error
+      if (!(error instanceof Violation) || looks >= POLLS_MAX) throw error
       await new Promise<void>((resolve) => {
-        clock.after(LOOK_EVERY_MS, resolve)
+        clock.after(POLL_INTERVAL_MS, resolve)
       })
     }
   }

@@ -5,9 +5,9 @@ import type { TransactionalClientOptions } from './producer-state.ts'
 import { TransactionalClient } from './transactional-client.ts'
 
 /** One life of a process with the transactional id of its seat. */
-export type Life = (client: TransactionalClient, seat: Seat) => Promise<void>
+export type Life = (client: TransactionalClient, slot: ProducerSlot) => Promise<void>
 
-export interface SeatOptions extends TransactionalClientOptions {
+export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly topics: readonly string[]
   /** Hosts by turns. */
   readonly worlds: readonly ClientWorld[]
@@ -24,15 +24,15 @@ const RESTART_MS_MAX = 1500
 const ABANDON_ONE_IN = 3
 
 /** A transactional id: its processes follow one another, and sometimes two of them believe to have it. */
-export class Seat {
-  readonly options: SeatOptions
+export class ProducerSlot {
+  readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
   readonly #living = new Set<ClientProcess>()
   #started = 0
   #running = false
   readonly counts = { transactionalProcesses: 0, killedProcesses: 0, rivals: 0 }
 
-  constructor(options: SeatOptions) {
+  constructor(options: ProducerSlotOptions) {
     this.options = options
     this.#world = options.worlds[0]!
   }
@@ -58,14 +58,14 @@ export class Seat {
   /** A transaction of the process is about to begin: something may happen to it. */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
-    const fate = random.int(100)
-    if (fate < KILLED_OF_100) {
+    const outcome = random.int(100)
+    if (outcome < KILLED_OF_100) {
       scheduler.after(1 + random.int(KILL_MS_MAX), () => {
         if (!this.#living.has(process)) return
         this.#kill(process)
         this.#restart()
       })
-    } else if (fate < KILLED_OF_100 + RIVAL_OF_100 && this.#living.size === 1) {
+    } else if (outcome < KILLED_OF_100 + RIVAL_OF_100 && this.#living.size === 1) {
       this.counts.rivals++
       scheduler.after(1 + random.int(KILL_MS_MAX), () => this.#spawn())
     }

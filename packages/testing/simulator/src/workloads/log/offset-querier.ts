@@ -8,17 +8,17 @@ import { Violation, type ClientWorld } from '../../types.ts'
 import { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 import type { LogHistory } from '../history/log-history.ts'
-import type { AskedEnd } from '../history/offset-claims.ts'
+import type { EndOffsetQuery } from '../history/offset-claims.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
 const LATEST = -1
 const EARLIEST = -2
 const MAX_TIMESTAMP = -3
 /** Mostly the end of the partition, which tells most. */
-const QUESTIONS: readonly number[] = [LATEST, LATEST, LATEST, EARLIEST, MAX_TIMESTAMP]
+const QUERIES: readonly number[] = [LATEST, LATEST, LATEST, EARLIEST, MAX_TIMESTAMP]
 
 /** Asks leaders for the ends of their partitions. */
-export class OffsetAsker {
+export class OffsetQuerier {
   readonly client: Client
   readonly #world: ClientWorld
   readonly #history: LogHistory
@@ -62,7 +62,7 @@ export class OffsetAsker {
   #ask(): void {
     const { random } = this.#world
     const partition = this.#history.partitions[random.int(this.#history.partitions.length)]!
-    const timestamp = QUESTIONS[random.int(QUESTIONS.length)]!
+    const timestamp = QUERIES[random.int(QUERIES.length)]!
     const leadership = this.client.view.leadership(partition.topic, partition.index)
     this.#busy = true
     if (leadership === undefined || leadership.leaderId < 0) return this.#recover()
@@ -78,7 +78,7 @@ export class OffsetAsker {
   }
 
   #receive(
-    { partition, timestamp, end }: { partition: PartitionHistory; timestamp: number; end: AskedEnd },
+    { partition, timestamp, end }: { partition: PartitionHistory; timestamp: number; end: EndOffsetQuery },
     response: ListOffsetsResponse | undefined
   ): void {
     const answer = response?.topics[0]?.partitions[0]
@@ -92,7 +92,7 @@ export class OffsetAsker {
 
   #check(
     { name, claims, deletions }: PartitionHistory,
-    options: { readonly answer: ListOffsetsPartitionResponse; readonly timestamp: number; readonly end: AskedEnd }
+    options: { readonly answer: ListOffsetsPartitionResponse; readonly timestamp: number; readonly end: EndOffsetQuery }
   ): void {
     const { answer, timestamp, end } = options
     const { offset, leaderEpoch } = answer

@@ -8,15 +8,15 @@ export function warnOfUnserved({ file, processes }: Pick<HostConfig, 'file' | 'p
   const served = new Set(processes.map(({ config }) => String(config.nodeId)))
   return file.logDirs
     .map((dir) => join(dir, BROKERS_FOLDER))
-    .filter((folder) => existsSync(folder))
-    .flatMap((folder) =>
-      readdirSync(folder)
+    .filter((directory) => existsSync(directory))
+    .flatMap((directory) =>
+      readdirSync(directory)
         .filter((name) => /^\d+$/.test(name) && !served.has(name))
-        .map((id) => [folder, id] as const)
+        .map((id) => [directory, id] as const)
     )
     .map(
-      ([folder, id]) =>
-        `${join(folder, id)} contains the data of broker ${id}, which this config does not start. Raise gregor.processes again, ` +
+      ([directory, id]) =>
+        `${join(directory, id)} contains the data of broker ${id}, which this config does not start. Raise gregor.processes again, ` +
         `or move its replicas to other brokers: \`gregor brokers drain ${id}\`, then \`gregor brokers remove ${id}\`, then delete the directory`
     )
 }

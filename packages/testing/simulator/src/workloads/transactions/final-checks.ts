@@ -21,7 +21,7 @@ interface Open {
  * Goes through all of a partition as it is in the end. T1: sequences have no gaps; T2: epochs never go back; T5: what is between
  * two markers is of one transaction, and nothing of it comes later; T7: every transaction has ended.
  */
-export function judgeLog(history: TransactionHistory, log: TransactionLog, items: readonly ServedItem[]): LogVerdict {
+export function checkLog(history: TransactionHistory, log: TransactionLog, items: readonly ServedItem[]): LogVerdict {
   const open = new Map<number, Open>()
   const producers = new Map<number, { readonly epoch: number; readonly next: number }>()
   const committed = new Set<number>()
@@ -59,7 +59,7 @@ export function judgeLog(history: TransactionHistory, log: TransactionLog, items
 }
 
 /** T4: a transaction ended in one way in all its partitions, as its producer was told; P3: nothing acknowledged is gone. */
-export function judgeTransactions(
+export function checkTransactions(
   history: TransactionHistory,
   verdicts: ReadonlyMap<TransactionLog, LogVerdict>
 ): ReadonlySet<Transaction> {
@@ -91,7 +91,7 @@ export function judgeTransactions(
 }
 
 /** T6: readers took what is committed, and passed over nothing of it. */
-export function judgeView(log: TransactionLog, view: CommittedView, { committed }: LogVerdict): void {
+export function checkView(log: TransactionLog, view: CommittedView, { committed }: LogVerdict): void {
   for (const offset of view.taken) {
     if (!committed.has(offset)) throw new Violation('T6', `${log.name}: offset ${offset} was read, but is aborted`)
   }
@@ -106,7 +106,7 @@ export function judgeView(log: TransactionLog, view: CommittedView, { committed 
 }
 
 /** T8: the copies that count are of each committed record below the committed offset, once, and of no other. */
-export function judgeCopy(
+export function checkCopy(
   input: TransactionLog,
   options: {
     readonly committedInput: ReadonlySet<number>

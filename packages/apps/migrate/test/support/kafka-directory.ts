@@ -8,9 +8,9 @@ export const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg'
 
 /** Partition 0 of a topic. */
 export interface LogSpec {
-  /** The values of each segment. */
+  /** The record values in each segment. */
   readonly segments: readonly (readonly string[])[]
-  /** Default: the end of the log. */
+  /** Defaults to the log end offset. */
   readonly highWatermark?: number
   readonly recoveryPoint?: number
   readonly logStartOffset?: number
@@ -21,14 +21,14 @@ export interface LogSpec {
 
 export interface FolderSpec {
   readonly nodeId?: number
-  /** The records of the metadata log, one in a batch; undefined = it is in another folder. */
+  /** The records of the metadata log, one per batch. Undefined if the metadata log is in another directory. */
   readonly metadata?: readonly Buffer[]
-  /** The records of a snapshot before them, which ends at offset 100. */
+  /** The records of a snapshot that precedes the metadata log and ends at offset 100. */
   readonly snapshot?: readonly Buffer[]
   readonly voters?: Buffer
   readonly quorumEpoch?: number
   readonly logs?: Readonly<Record<string, LogSpec>>
-  /** Default: shut down in the broker epoch that `broker` registers. */
+  /** Defaults to a clean shutdown in the broker epoch that `broker` registers. */
   readonly ended?: 'killed' | { readonly brokerEpoch: number }
 }
 
@@ -46,7 +46,7 @@ const noProducers = Buffer.from('000148674bc700000000', 'hex')
 const control = (baseOffset: number, type: number, value: Buffer): Buffer =>
   buildRecordBatch({ baseOffset, control: true, records: [{ key: Buffer.from([0, 0, 0, type]), value, timestamp: 0 }] })
 
-/** Writes a log dir as Apache Kafka leaves it. */
+/** Writes a log directory in the state that Apache Kafka leaves it in. */
 export async function writeKafkaFolder(dir: string, spec: FolderSpec): Promise<void> {
   const { nodeId = 1, logs = {}, ended = { brokerEpoch: 10 + nodeId } } = spec
   await mkdir(dir, { recursive: true })
@@ -68,35 +68,35 @@ export async function writeKafkaFolder(dir: string, spec: FolderSpec): Promise<v
 }
 
 async function writeMetadata(
-  folder: string,
+  directory: string,
   { metadata, snapshot, voters, quorumEpoch = 1, ended }: FolderSpec
 ): Promise<void> {
-  await mkdir(folder, { recursive: true })
+  await mkdir(directory, { recursive: true })
   const start = snapshot === undefined ? 0 : 100
   if (snapshot !== undefined || voters !== undefined) {
     const records = (snapshot ?? []).map((value) => batchOf(0, value))
     const batches = [...(voters ? [control(0, 6, voters)] : []), ...records, control(0, 4, Buffer.alloc(3))]
-    await writeFile(join(folder, offsetFileName(start, '-0000000001.checkpoint')), batches)
+    await writeFile(join(directory, offsetFileName(start, '-0000000001.checkpoint')), batches)
   }
-  // A Kafka that was killed has written to the file for a while.
+  // The last record of a killed Kafka is newer than the file that contains it.
   const timestamp = Date.now() + (ended === 'killed' ? 600_000 : 0)
   const batches = metadata!.map((value, index) =>
     batchOf(start + index, value, { leaderEpoch: quorumEpoch, timestamp })
   )
-  await writeFile(join(folder, offsetFileName(start, '.log')), batches)
+  await writeFile(join(directory, offsetFileName(start, '.log')), batches)
 }
 
 async function writeLog(
-  folder: string,
+  directory: string,
   name: string,
   { segments, leaderEpoch = 5, holeBytes = 0 }: LogSpec
 ): Promise<void> {
-  await mkdir(folder, { recursive: true })
-  await writeFile(join(folder, 'partition.metadata'), `version: 0\ntopic_id: ${topicIdOf(name)}`)
-  await writeFile(join(folder, 'leader-epoch-checkpoint'), `0\n1\n${leaderEpoch} 0\n`)
+  await mkdir(directory, { recursive: true })
+  await writeFile(join(directory, 'partition.metadata'), `version: 0\ntopic_id: ${topicIdOf(name)}`)
+  await writeFile(join(directory, 'leader-epoch-checkpoint'), `0\n1\n${leaderEpoch} 0\n`)
   let base = 0
   for (const values of segments) {
-    const path = (suffix: string): string => join(folder, offsetFileName(base, suffix))
+    const path = (suffix: string): string => join(directory, offsetFileName(base, suffix))
     const timestamp = Date.now()
     const batches = values.map((value, index) => batchOf(base + index, value, { leaderEpoch, timestamp }))
     const position = Buffer.concat(batches.slice(0, -1)).length + holeBytes

@@ -26,6 +26,6 @@ export function versionFields(call: Call, found: Version): Fields {
   return { subject: found.subject, version: found.version, id: found.id, ...schemaFields(call, found) }
 }
 
-export async function versionAnswer(call: Call, found: ResolvedSchema): Promise<Fields> {
+export async function versionResponse(call: Call, found: ResolvedSchema): Promise<Fields> {
   return { ...versionFields(call, found), schema: await schemaText(call, found) }
 }

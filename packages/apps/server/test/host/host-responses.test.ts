@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals'
-import { hostAnswer } from '../../src/host/host-answers.ts'
+import { hostResponse } from '../../src/host/host-responses.ts'
 import type { AdminAnswer } from '../../src/node/admin-answers.ts'
 
-type Answers = Readonly<Record<string, AdminAnswer>>
+type BrokerResponses = Readonly<Record<string, AdminAnswer>>
 
 /** Brokers 1 and 2, with their answers by path. */
-const ask = (url: string, ...answers: readonly Answers[]) =>
-  hostAnswer(
-    answers.map((own, index) => ({ id: index + 1, ask: (asked) => Promise.resolve(own[asked.split('?')[0]!]!) })),
+const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
+  hostResponse(
+    responses.map((own, index) => ({ id: index + 1, ask: (asked) => Promise.resolve(own[asked.split('?')[0]!]!) })),
     url
   )
 const ok = (text: string): AdminAnswer => ({ status: 200, text })

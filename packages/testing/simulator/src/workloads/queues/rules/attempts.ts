@@ -9,15 +9,15 @@ const JITTER_SHARE = 0.8
  * The deliveries of one record, one after the other. They are ordered by leader epoch and not by time: a leader that has been
  * replaced and does not know it yet may hand out each record once more, though it can save nothing.
  */
-export function judgeTries(evidence: Evidence, round: Round): void {
+export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)
   for (const [offset, tries] of byRecord(certainDeliveries(evidence, round))) {
-    judgeNumber(evidence, { round, tries, seen: all.get(offset)!.length })
-    for (let next = 1; next < tries.length; next++) judgeNextTry(evidence, tries[next - 1]!, tries[next]!)
+    checkAttemptCount(evidence, { round, tries, seen: all.get(offset)!.length })
+    for (let next = 1; next < tries.length; next++) checkNextAttempt(evidence, tries[next - 1]!, tries[next]!)
   }
 }
 
-function judgeNumber(
+function checkAttemptCount(
   { history }: Evidence,
   { round, tries, seen }: { readonly round: Round; readonly tries: readonly Delivery[]; readonly seen: number }
 ): void {
@@ -37,23 +37,23 @@ function judgeNumber(
   }
 }
 
-function judgeNextTry(evidence: Evidence, before: Delivery, next: Delivery): void {
+function checkNextAttempt(evidence: Evidence, before: Delivery, next: Delivery): void {
   const { history } = evidence
   const fail = (invariant: string, what: string): never => {
     throw history.violation(invariant, `${describeDelivery(next)} follows ${describeDelivery(before)}${what}`)
   }
   const end = confirmed(before, 'accept', 'release', 'reject')
-  const saved = end === undefined || mayBeDeleted(evidence, before, end.answeredMs) ? undefined : end
+  const saved = end === undefined || mayBeDeleted(evidence, before, end.respondedMs) ? undefined : end
   const isSameLeader = before.leaderEpoch === next.leaderEpoch
   if (saved !== undefined && saved.verdict !== 'release') fail('Q2', `, whose ${saved.verdict} was confirmed`)
   const lockedUntilMs = heldUntilMs(evidence, before)
-  if (isSameLeader && next.fetch.answeredMs < lockedUntilMs) fail('Q5', `, locked until ${timeOf(lockedUntilMs)}`)
+  if (isSameLeader && next.fetch.respondedMs < lockedUntilMs) fail('Q5', `, locked until ${timeOf(lockedUntilMs)}`)
   // A delivery counts for the next leader only when its end was saved.
   const isCounted = isSameLeader || saved !== undefined
   if (next.count < before.count + (isCounted ? 1 : 0)) fail('Q4', '')
   if (isSameLeader && saved !== undefined) {
     const dueMs = saved.sentMs + backoffMs(history.group.backoff, before.count) * JITTER_SHARE * CERTAIN_SHARE
-    if (next.fetch.answeredMs < dueMs) fail('Q7', `, whose backoff lasts until ${timeOf(dueMs)}`)
+    if (next.fetch.respondedMs < dueMs) fail('Q7', `, whose backoff lasts until ${timeOf(dueMs)}`)
   }
 }
 

@@ -2,13 +2,13 @@ import { type AdminAnswer, adminPaths, onlyAdminPaths } from '../node/admin-answ
 import type { HostedBroker } from './hosted-broker.ts'
 import { mergeMetrics } from './merge-metrics.ts'
 
-type Asked = Pick<HostedBroker, 'id' | 'ask'>
+type BrokerResponse = Pick<HostedBroker, 'id' | 'ask'>
 
 /**
  * What the admin server of a host answers: the paths of a broker, for all of them together. With `?node=ID` one of them answers,
  * as it does on a port of its own.
  */
-export async function hostAnswer(brokers: readonly Asked[], url: string): Promise<AdminAnswer> {
+export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminAnswer> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')
   const path = adminPaths.find((known) => known === pathname)
   if (path === undefined) return onlyAdminPaths('This host has no such path')
@@ -23,25 +23,25 @@ export async function hostAnswer(brokers: readonly Asked[], url: string): Promis
   }
   // They serve while this process restarts one.
   if (path === '/healthz') return { status: 200, text: 'ok\n' }
-  const answers = await Promise.all(brokers.map(async (broker) => ({ id: broker.id, ...(await broker.ask(url)) })))
+  const responses = await Promise.all(brokers.map(async (broker) => ({ id: broker.id, ...(await broker.ask(url)) })))
   switch (path) {
     case '/metrics':
-      return metricsOf(answers)
+      return metricsOf(responses)
     case '/readyz':
     case '/caught-up':
     case '/in-sync':
-      return readinessOf(answers)
+      return readinessOf(responses)
     case '/balance':
     case '/groups/history':
-      return bestOf(answers)
+      return bestOf(responses)
   }
 }
 
-type Answers = readonly (AdminAnswer & { readonly id: number })[]
+type BrokerResponses = readonly (AdminAnswer & { readonly id: number })[]
 
 /** A broker that does not answer has no series, as when its own port does not answer. */
-function metricsOf(answers: Answers): AdminAnswer {
-  const served = answers.filter(({ status }) => status === 200)
+function metricsOf(responses: BrokerResponses): AdminAnswer {
+  const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType
   return {
     status: 200,
@@ -50,9 +50,9 @@ function metricsOf(answers: Answers): AdminAnswer {
   }
 }
 
-function readinessOf(answers: Answers): AdminAnswer {
-  const waiting = answers.filter(({ status }) => status !== 200)
-  const [first] = answers
+function readinessOf(responses: BrokerResponses): AdminAnswer {
+  const waiting = responses.filter(({ status }) => status !== 200)
+  const [first] = responses
   if (first === undefined) return { status: 503, text: 'starting\n' }
   if (waiting.length === 0) return first
   const lines = waiting.flatMap(({ id, text }) =>
@@ -65,6 +65,6 @@ function readinessOf(answers: Answers): AdminAnswer {
 }
 
 /** One broker knows. Of the others, "there is no such group" says more than "ask somebody else". */
-function bestOf(answers: Answers): AdminAnswer {
-  return answers.toSorted((a, b) => a.status - b.status)[0]!
+function bestOf(responses: BrokerResponses): AdminAnswer {
+  return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

@@ -1,13 +1,16 @@
 import type { Finding } from './language.ts'
 
-/** More findings would help nobody, and each pair of types keeps a list of its own. */
+/** Limits the findings, because more would not be useful and each pair of types stores its own list. */
 export const FINDINGS_MAX = 20
 
-/** Compares each pair of types once. A pair in progress counts as compatible, which ends the walk of recursive types. */
-export class PairMemory {
+/**
+ * Compares each pair of types once. A pair that is still being compared is assumed compatible, so recursive types
+ * terminate.
+ */
+export class ComparisonCache {
   readonly #ids = new Map<object, number>()
   readonly #findings = new Map<string, readonly Finding[]>()
-  /** The pairs that count as compatible, in the order in which they were begun. */
+  /** The pairs currently assumed compatible, in the order in which their comparison started. */
   readonly #assumed: string[] = []
 
   compare(types: readonly object[], compare: () => readonly Finding[]): readonly Finding[] {
@@ -19,7 +22,7 @@ export class PairMemory {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // What passed in the meantime may have relied on this pair.
+      // Pairs that passed in the meantime may have relied on this pair being compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

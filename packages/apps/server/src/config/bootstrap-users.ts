@@ -3,7 +3,7 @@ import type { SaslSettings } from '@gregor/config'
 import { isScramMechanism, scramIterations, type ScramMechanism } from '@gregor/protocol'
 
 /** A user whom a new cluster has from the beginning: without one, nobody could log in to add the first. */
-export interface FoundingUser {
+export interface BootstrapUser {
   readonly user: string
   readonly mechanism: ScramMechanism
   readonly iterations: number
@@ -15,8 +15,8 @@ const entryPattern = /\s*(SCRAM-SHA-\d+)\s*=\s*\[((?:[^\]"]|"[^"]*")*)\]\s*(?:,|
 const fieldPattern = /\s*(\w+)\s*=\s*(?:"([^"]*)"|([^",]*))\s*(?:,|$)/y
 
 /** Reads `gregor.bootstrap.scram`: entries in the form of `kafka-storage format --add-scram` (KIP-900), separated by commas. */
-export function parseFoundingUsers(text: string): Result<readonly FoundingUser[], string> {
-  const users: FoundingUser[] = []
+export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser[], string> {
+  const users: BootstrapUser[] = []
   const entries = matches(entryPattern, text)
   if (entries === undefined) return err(`must have the form ${form}`)
   for (const [, name = '', fields = ''] of entries) {
@@ -33,7 +33,7 @@ export function parseFoundingUsers(text: string): Result<readonly FoundingUser[]
 }
 
 /** The accounts with which Kafka's brokers log in at their own listeners: its operators create these first. */
-export function brokerAccounts(listeners: readonly SaslSettings[]): FoundingUser[] {
+export function brokerAccounts(listeners: readonly SaslSettings[]): BootstrapUser[] {
   return listeners
     .flatMap(({ mechanisms }) => mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER'))
     .flatMap(({ name, own }) =>
@@ -43,7 +43,7 @@ export function brokerAccounts(listeners: readonly SaslSettings[]): FoundingUser
     )
 }
 
-function readUser(mechanism: ScramMechanism, fields: ReadonlyMap<string, string>): FoundingUser | string {
+function readUser(mechanism: ScramMechanism, fields: ReadonlyMap<string, string>): BootstrapUser | string {
   const [user, password, salt, saltedPassword] = ['name', 'password', 'salt', 'saltedpassword'].map((key) =>
     fields.get(key)
   )

@@ -1,4 +1,4 @@
-// Reads what the cluster serves, with the requests that clients use. Each function rejects while a broker is not ready.
+// Reads the cluster's state through the ordinary client APIs. Each function rejects if a broker is not ready.
 import { groupBy, ZERO_TOPIC_ID } from '@gregor/base'
 import {
   type Api,
@@ -24,17 +24,17 @@ import { entryId, type EntryKey, type LogInventory, logName, shareStateValue, tr
 import { entryKeyOf } from './kafka-keys.ts'
 
 /** Sends a request to one broker. */
-export type Ask = <Request, RequestInput, Response, ResponseInput>(
+export type SendRequest = <Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   version: number,
   request: RequestInput
 ) => Promise<Response>
 
-/** What a coordinator reports. */
+/** The state that the coordinators report. */
 export interface Served {
-  /** By entry id, in the words of `Entry.value`. */
+  /** Reported values by entry id, in the same format as `Entry.value`. */
   readonly values: Map<string, string>
-  /** Classic groups in a rebalance. Their members change without a record in the log. */
+  /** Classic groups that are rebalancing. Their membership can change without a record being written. */
   readonly rebalancing: Set<string>
 }
 
@@ -52,13 +52,13 @@ function isFound({ errorCode }: { readonly errorCode: number }): boolean {
   throw new Error(errorInfo(errorCode).name)
 }
 
-/** Where Kafka's last leader epoch ends, by log name. Records that were written since do not move that offset. */
-export async function epochEnds(ask: Ask, logs: readonly LogInventory[]): Promise<Map<string, number>> {
+/** Returns the end offset of Kafka's last leader epoch, by log name. Later writes do not change that offset. */
+export async function epochEnds(send: SendRequest, logs: readonly LogInventory[]): Promise<Map<string, number>> {
   const topics = Array.from(
     groupBy(logs, ({ topic }) => topic),
     ([topic, some]) => ({ topic, partitions: some.map(({ partition, leaderEpoch }) => ({ partition, leaderEpoch })) })
   )
-  const response = await ask(OffsetForLeaderEpochApi, 4, { topics })
+  const response = await send(OffsetForLeaderEpochApi, 4, { topics })
   const ends = response.topics.flatMap(({ topic, partitions }) =>
     partitions
       .filter(({ errorCode, endOffset }) => errorCode === ErrorCode.NONE && endOffset >= 0)
@@ -67,22 +67,22 @@ export async function epochEnds(ask: Ask, logs: readonly LogInventory[]): Promis
   return new Map(ends)
 }
 
-/** Asks one coordinator for the state of some entries, and adds it to `served`. */
-export async function askCoordinator(ask: Ask, keys: readonly EntryKey[], served: Served): Promise<void> {
+/** Queries one coordinator for the state of the given entries and adds the results to `served`. */
+export async function queryCoordinator(send: SendRequest, keys: readonly EntryKey[], served: Served): Promise<void> {
   for (const [type, some] of groupBy(keys, ({ kind, protocol }) => protocol ?? kind)) {
     const owners = [...new Set(some.map(({ owner }) => owner))]
     for (let from = 0; from < owners.length; from += OWNERS_PER_REQUEST) {
       const chunk = owners.slice(from, from + OWNERS_PER_REQUEST)
-      if (type === 'offset') await askOffsets(ask, chunk, served)
-      else if (type === 'transaction') await askTransactions(ask, chunk, served)
-      else if (type === 'share partition') await askShareStates(ask, chunk, served)
-      else await askGroups(ask, { protocol: type, groupIds: chunk }, served)
+      if (type === 'offset') await queryOffsets(send, chunk, served)
+      else if (type === 'transaction') await queryTransactions(send, chunk, served)
+      else if (type === 'share partition') await queryShareStates(send, chunk, served)
+      else await queryGroups(send, { protocol: type, groupIds: chunk }, served)
     }
   }
 }
 
-async function askOffsets(ask: Ask, groupIds: readonly string[], { values }: Served): Promise<void> {
-  const { groups } = await ask(OffsetFetchApi, 8, { groups: groupIds.map((groupId) => ({ groupId, topics: null })) })
+async function queryOffsets(send: SendRequest, groupIds: readonly string[], { values }: Served): Promise<void> {
+  const { groups } = await send(OffsetFetchApi, 8, { groups: groupIds.map((groupId) => ({ groupId, topics: null })) })
   for (const { groupId: owner, topics } of groups.filter(isFound)) {
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, committedOffset } of partitions.filter(isFound))
@@ -91,17 +91,17 @@ async function askOffsets(ask: Ask, groupIds: readonly string[], { values }: Ser
   }
 }
 
-async function askGroups(
-  ask: Ask,
+async function queryGroups(
+  send: SendRequest,
   { protocol, groupIds }: { readonly protocol: string; readonly groupIds: readonly string[] },
   { values, rebalancing }: Served
 ): Promise<void> {
   const includeAuthorizedOperations = false
   const { groups } = await (protocol === 'classic'
-    ? ask(DescribeGroupsApi, 6, { groups: groupIds, includeAuthorizedOperations })
+    ? send(DescribeGroupsApi, 6, { groups: groupIds, includeAuthorizedOperations })
     : protocol === 'consumer'
-      ? ask(ConsumerGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations })
-      : ask(ShareGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations }))
+      ? send(ConsumerGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations })
+      : send(ShareGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations }))
   for (const group of groups) {
     if (!isFound(group)) continue
     const { groupId: owner, groupState, members } = group
@@ -112,8 +112,12 @@ async function askGroups(
   }
 }
 
-async function askTransactions(ask: Ask, transactionalIds: readonly string[], { values }: Served): Promise<void> {
-  const { transactionStates } = await ask(DescribeTransactionsApi, 0, { transactionalIds })
+async function queryTransactions(
+  send: SendRequest,
+  transactionalIds: readonly string[],
+  { values }: Served
+): Promise<void> {
+  const { transactionStates } = await send(DescribeTransactionsApi, 0, { transactionalIds })
   for (const described of transactionStates.filter(isFound)) {
     const partitions = described.topics.flatMap(({ topic, partitions: indexes }) =>
       indexes.map((partition) => logName({ topic, partition }))
@@ -125,26 +129,30 @@ async function askTransactions(ask: Ask, transactionalIds: readonly string[], { 
   }
 }
 
-async function askShareStates(ask: Ask, owners: readonly string[], { values }: Served): Promise<void> {
+async function queryShareStates(send: SendRequest, owners: readonly string[], { values }: Served): Promise<void> {
   for (const owner of owners) {
     const [, groupId, topicId, partition] = /^(.*):([^:]+):(\d+)$/s.exec(owner)!
     const topics = [{ topicId: topicId!, partitions: [{ partition: Number(partition), leaderEpoch: -1 }] }]
-    const { results } = await ask(ReadShareGroupStateSummaryApi, 0, { groupId: groupId!, topics })
+    const { results } = await send(ReadShareGroupStateSummaryApi, 0, { groupId: groupId!, topics })
     for (const state of results.flatMap(({ partitions }) => partitions).filter(isFound))
       values.set(entryId({ kind: 'share partition', owner, item: '' }), shareStateValue(state))
   }
 }
 
-/** The ids of the entries for which the leader of a log has records from an offset on. */
-export async function recordedSince(ask: Ask, { topic, partition }: LogInventory, from: number): Promise<Set<string>> {
+/** Returns the ids of the entries that have records at or after offset `from` in the leader's log. */
+export async function recordedSince(
+  send: SendRequest,
+  { topic, partition }: LogInventory,
+  from: number
+): Promise<Set<string>> {
   const earliest = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: EARLIEST }] }]
-  const start = (await ask(ListOffsetsApi, 7, { replicaId: -1, timeoutMs: 0, topics: earliest })).topics[0]!
+  const start = (await send(ListOffsetsApi, 7, { replicaId: -1, timeoutMs: 0, topics: earliest })).topics[0]!
     .partitions[0]!
   const recorded = new Set<string>()
   for (let fetchOffset = Math.max(from, start.offset), end = Infinity; fetchOffset < end;) {
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }]
     const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic, topicId: ZERO_TOPIC_ID, partitions }] }
-    const response = (await ask(FetchApi, 12, request)).responses[0]!.partitions[0]!
+    const response = (await send(FetchApi, 12, request)).responses[0]!.partitions[0]!
     if (response.errorCode !== ErrorCode.NONE) throw new Error(errorInfo(response.errorCode).name)
     end = Math.min(end, response.highWatermark)
     const records = response.records ?? Buffer.alloc(0)

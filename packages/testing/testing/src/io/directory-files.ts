@@ -6,13 +6,13 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { nodeFileSystem, wrapFileSystem } from '@gregor/log'
 import type { SimDisk, SimProcess } from '@gregor/simulator/world'
 
-/** A folder for the logs of a cluster, removed at the latest when this process ends. */
-export interface TemporaryFolder {
+/** A directory for a cluster's logs. It is removed when this process exits, if not earlier. */
+export interface TemporaryDirectory {
   readonly path: string
   remove(): Promise<void>
 }
 
-export async function makeTemporaryFolder(): Promise<TemporaryFolder> {
+export async function makeTemporaryDirectory(): Promise<TemporaryDirectory> {
   const path = await mkdtemp(join(tmpdir(), 'gregor-testing-'))
   const removeNow = (): void => rmSync(path, { recursive: true, force: true })
   process.once('exit', removeNow)
@@ -25,14 +25,14 @@ export async function makeTemporaryFolder(): Promise<TemporaryFolder> {
   }
 }
 
-/** The files of this host as one process of a broker sees them. */
-export class FolderFiles {
+/** The host's file system, as seen by one broker process. */
+export class DirectoryFiles {
   readonly fileSystem: FileSystem
   readonly #process: SimProcess
   readonly #open = new Set<FileHandle>()
-  readonly #underway = new Set<Promise<unknown>>()
+  readonly #inFlight = new Set<Promise<unknown>>()
 
-  /** `disk` says what is wrong with them. */
+  /** `disk` supplies the injected disk faults. */
   constructor(process: SimProcess, disk: SimDisk) {
     this.#process = process
     const files = { ...nodeFileSystem, open: this.#openFile }
@@ -42,9 +42,9 @@ export class FolderFiles {
     })
   }
 
-  /** The process has ended: closes what it had open, once everything that it had begun is done. */
+  /** Called after the process has exited. Waits for its pending operations and then closes its open files. */
   async close(): Promise<void> {
-    await Promise.allSettled(this.#underway)
+    await Promise.allSettled(this.#inFlight)
     await Promise.all(Array.from(this.#open, (file) => file.close()))
   }
 
@@ -61,15 +61,15 @@ export class FolderFiles {
     return file
   }
 
-  /** A dead process begins nothing, and never learns what became of what it had begun. */
+  /** A dead process starts no new operations and never sees the results of pending ones. */
   async #whileAlive<Value>(work: () => Promise<Value>): Promise<Value> {
     if (this.#process.dead) return never()
-    const underway = work()
-    this.#underway.add(underway)
+    const inFlight = work()
+    this.#inFlight.add(inFlight)
     try {
-      return await underway
+      return await inFlight
     } finally {
-      this.#underway.delete(underway)
+      this.#inFlight.delete(inFlight)
       if (this.#process.dead) await never()
     }
   }

@@ -1,0 +1,46 @@
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { siblingDirectory, nestedDirectory } from '../marker.ts'
+
+/**
+ * Returns the Gregor directory for a Kafka directory: the existing one, or otherwise the one to create. A sibling of a
+ * volume root would be on a different disk, and in a container it would be lost with the container.
+ */
+export function gregorDirectoryOf(kafkaDirectory: string): string {
+  const [inside, beside] = [nestedDirectory(kafkaDirectory), siblingDirectory(kafkaDirectory)]
+  if (existsSync(inside)) return inside
+  return existsSync(beside) || !isVolumeRoot(resolve(kafkaDirectory)) ? beside : inside
+}
+
+/** Whether a directory is on a different volume than its parent, through a mount point or a symbolic link. */
+export function isVolumeRoot(directory: string): boolean {
+  if (existsSync(join(directory, 'lost+found'))) return true
+  const mounts = mountPoints()
+  if (mounts.includes(directory)) return true
+  try {
+    const mountOf = (path: string): string | undefined => {
+      const real = `${realpathSync(path)}/`
+      return mounts.find((mount) => real.startsWith(`${mount}/`))
+    }
+    const parent = dirname(directory)
+    return statSync(directory).dev !== statSync(parent).dev || mountOf(directory) !== mountOf(parent)
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Returns the Linux mount points, longest first. Bind mounts share their source's device number, so only this list
+ * reveals them.
+ */
+function mountPoints(): string[] {
+  try {
+    return readFileSync('/proc/self/mountinfo', 'utf8')
+      .split('\n')
+      .flatMap((line) => line.split(' ')[4] ?? [])
+      .map((path) => path.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCodePoint(parseInt(octal, 8))))
+      .toSorted((left, right) => right.length - left.length)
+  } catch {
+    return []
+  }
+}

@@ -1,0 +1,17 @@
+import { checkDeadLetters } from './dead-letters.ts'
+import { checkDelivery } from './each-delivery.ts'
+import type { Evidence } from './evidence.ts'
+import { checkKeyOrder } from './key-order.ts'
+import { checkNothingLost } from './nothing-lost.ts'
+import { checkAttempts } from './attempts.ts'
+
+/** Throws a Violation of Q1 to Q9 unless all can be true that the workers of a group were told, who were done at `endMs`. */
+export function checkQueue(evidence: Evidence, endMs: number): void {
+  for (const round of evidence.history.rounds) {
+    for (const delivery of round.deliveries) checkDelivery(evidence, delivery)
+    checkAttempts(evidence, round)
+    checkKeyOrder(evidence, round)
+  }
+  checkDeadLetters(evidence)
+  checkNothingLost(evidence, endMs)
+}
