@@ -4,7 +4,10 @@ import type { RegistryState } from './core/state.ts'
 import { isSubject, topicOf } from './core/subject.ts'
 import type { VersionKey } from './core/version-index.ts'
 
-/** The registry has no ACLs of its own. A subject has those of its topic, so producers and consumers need no further rights. */
+/**
+ * The registry has no ACLs of its own. A subject uses the ACLs of its topic, so producers and consumers need no extra
+ * permissions.
+ */
 const topicPermissions = {
   read: rights.topic.describe,
   register: rights.topic.write,
@@ -14,19 +17,19 @@ const topicPermissions = {
 
 export type Action = keyof typeof topicPermissions
 
-/** The right in words, if the caller lacks it. */
+/** Describes the permission that the caller is missing, if any. */
 export const missingPermission = (caller: Caller, action: Action, subject: string): string | undefined =>
   caller.lacks(topicPermissions[action], topicOf(subject))
 
 export const mayRead = (caller: Caller, subject: string): boolean => caller.may(topicPermissions.read, topicOf(subject))
 
-/** The settings of contexts and of the whole registry belong to the cluster. Everybody may read them. */
+/** Context and global settings are governed by cluster ACLs. Any caller may read them. */
 export function requirePermission(caller: Caller, action: Action, scope: string): void {
   if (isSubject(scope)) caller.require(topicPermissions[action], topicOf(scope))
   else if (action !== 'read') caller.require(rights.cluster.alterConfigs)
 }
 
-/** Whoever may read a schema may read what it refers to, since it is useless without. */
+/** A caller that may read a schema may also read its references, because the schema is unusable without them. */
 export function mayReadVersion(caller: Caller, state: RegistryState, place: VersionKey): boolean {
   const reached = new Set([place])
   for (const version of reached) {
@@ -40,7 +43,7 @@ export function requireVersion(caller: Caller, state: RegistryState, place: Vers
   if (!mayReadVersion(caller, state, place)) requirePermission(caller, 'read', place.subject)
 }
 
-/** Otherwise a reference would open any subject to the caller. */
+/** Without this check, a caller could read any subject by registering a reference to it. */
 export function requireReferences(caller: Caller, state: RegistryState, { subject, references }: Placed): void {
   for (const reference of references) requireVersion(caller, state, targetOf(state, subject, reference))
 }

@@ -9,9 +9,9 @@ import { globalScope, isValidScope } from './core/subject.ts'
 import { register, type Setting } from './proposals.ts'
 
 interface Kind<Input, Answer> {
-  /** `administer` needs a right on the cluster, whatever the scope. */
+  /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /** It sets something: doing it twice is harmless, and it needs a valid name and room. */
+  /** Whether the change sets a value. Such changes are idempotent, and need a valid name and free capacity. */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Answer> | Promise<Decision<Answer>>
 }
@@ -21,7 +21,10 @@ const byState =
   ({ state }: Setting, input: Input) =>
     decide(state, input)
 
-/** Every change of the registry, by its name in the audit log. Inputs and answers are JSON, so they can go to the leader. */
+/**
+ * All registry changes, keyed by their audit log name. Inputs and results are JSON, so they can be forwarded to the
+ * leader.
+ */
 const table = {
   RegisterSchema: { action: 'register', sets: true, decide: register },
   DeleteSchemaVersion: { action: 'delete', sets: false, decide: byState(deleteVersion) },
@@ -29,7 +32,7 @@ const table = {
   DeleteSchemaContext: { action: 'administer', sets: false, decide: byState(deleteContext) },
   SetSchemaConfig: { action: 'configure', sets: true, decide: byState(setConfig) },
   DeleteSchemaConfig: { action: 'configure', sets: false, decide: byState(deleteConfig) },
-  // An import chooses ids, which all subjects share.
+  // Import mode lets the caller choose ids, which are shared by all subjects.
   SetSchemaMode: { action: 'administer', sets: true, decide: byState(setMode) },
   DeleteSchemaMode: { action: 'administer', sets: false, decide: byState(deleteMode) }
 } as const
@@ -45,7 +48,7 @@ export interface Change<Name extends ChangeName = ChangeName> {
   readonly input: InputOf<Name>
 }
 
-/** Checks what does not depend on the content of the registry. */
+/** Runs the checks that do not depend on the registry's contents. */
 export function admit(caller: Caller, { name, input: { scope } }: Change): void {
   const { action, sets } = changes[name]
   if (action === 'administer') requirePermission(caller, 'configure', globalScope)

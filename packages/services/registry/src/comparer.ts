@@ -11,14 +11,14 @@ import { FingerprintIndex, SCHEMAS_PER_BATCH } from './fingerprint-index.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
-/** A proposal that is valid, in the form in which it is stored. */
+/** A validated proposal, in its stored form. */
 export interface Parsed {
   readonly proposal: Proposal
   readonly facts: Facts
   readonly normalize: boolean
 }
 
-/** Answers what the core cannot, because it takes a parser. A stored schema is parsed when it is first compared. */
+/** Performs the comparisons that need a parser, which the core does not have. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -29,7 +29,7 @@ export class Comparer {
     this.#formats = formats
   }
 
-  /** With `isLookup`, a schema passes that is no longer accepted as a new one. */
+  /** With `isLookup`, this also accepts a schema that would no longer be valid as a new registration. */
   async parse(
     state: RegistryState,
     sent: Proposal,
@@ -45,13 +45,13 @@ export class Comparer {
     return { proposal: { ...sent, schema: text, references }, facts, normalize }
   }
 
-  /** The first of `versions` whose id stands for this schema. */
+  /** Returns the first of `versions` whose id refers to this schema. */
   async findAmong(
     state: RegistryState,
     sent: Proposal,
     { normalize, versions }: { readonly normalize: boolean; readonly versions: readonly Version[] }
   ): Promise<Version | undefined> {
-    // Most producers send the latest version just as it is stored, and that needs no parser.
+    // Most producers send the latest version exactly as stored, which needs no parsing.
     const best = versions[0] && state.ownerOfId(versions[0])
     const isVerbatim = best?.schema === sent.schema && best.schemaType === sent.schemaType
     if (isVerbatim && referencesText(best) === referencesText(sent)) return versions[0]
@@ -67,7 +67,7 @@ export class Comparer {
     const isSame = (stored: Version, known: Facts | undefined): boolean =>
       referencesText(stored) === references
         ? stored.schema === proposal.schema || known?.fingerprint === facts.fingerprint
-        : // Avro's serializers send a schema with its references written out.
+        : // Avro serializers send a schema with its references inlined.
           references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
     const cache = normalize ? this.#normalized : this.#plain
     for (const some of slices(versions.filter(({ schemaType }) => schemaType === proposal.schemaType))) {
@@ -80,7 +80,7 @@ export class Comparer {
     return undefined
   }
 
-  /** The same schema in any subject of the context. An import looks only at the id that it brings. */
+  /** Finds the same schema under any subject of the context. An import considers only the id that it specifies. */
   async findEquivalent(state: RegistryState, parsed: Parsed): Promise<Version | undefined> {
     const { proposal, facts } = parsed
     const index =
@@ -92,7 +92,10 @@ export class Comparer {
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
-  /** Undefined for a schema that cannot be read. Another registry may have stored one, and it must not block the others. */
+  /**
+   * Returns undefined for an unparseable schema. Another registry may have stored one, and it must not block other
+   * schemas.
+   */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
     if (cache.has(version)) return cache.get(version)
@@ -109,7 +112,7 @@ export class Comparer {
     }
   }
 
-  /** Whether a schema is compatible with earlier versions, at the level of its subject. */
+  /** Checks a schema against earlier versions, using its subject's compatibility level. */
   async judge(state: RegistryState, schema: Placed, versions: readonly Version[]): Promise<Verdict> {
     const { compatibilityLevel: level, compatibilityPolicy: policy } = effectiveConfig(state, schema.subject)
     const candidate = sourceOf(state, schema)

@@ -2,10 +2,13 @@ import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
 
-/** Stored schemas that are sent to the parser together. */
+/** Number of stored schemas to send to the parser at a time. */
 export const SCHEMAS_PER_BATCH = 16
 
-/** Finds ids by the content of their schemas, so that registering takes no longer in a large registry. Only leaders need it. */
+/**
+ * Indexes ids by schema content, so that registration time does not grow with the registry. Only the leader needs this
+ * index.
+ */
 export class FingerprintIndex {
   readonly #state: RegistryState
   readonly #fingerprintOf: (version: Version) => Promise<string | undefined>
@@ -17,7 +20,7 @@ export class FingerprintIndex {
     this.#fingerprintOf = fingerprintOf
   }
 
-  /** Some of them may have been deleted since. */
+  /** The result may include ids that have since been deleted. */
   async idsOf(context: string, fingerprint: string): Promise<number[]> {
     const { arrivals } = this.#state
     for (let from = this.#indexed; from < arrivals.length; from = this.#indexed) {

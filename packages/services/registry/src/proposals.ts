@@ -18,7 +18,7 @@ import { type Draft, isLive, type Version, type VersionName } from './core/schem
 import type { RegistryState } from './core/state.ts'
 import { isSubject } from './core/subject.ts'
 
-/** What clients do with a schema that they send: register it, look it up, or try it. */
+/** Operations on a schema that a client submits: register it, look it up, or test its compatibility. */
 
 export interface Setting {
   readonly state: RegistryState
@@ -32,7 +32,10 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/** The version that a submission is already. Producers register at each start, and any broker can answer that. */
+/**
+ * Returns the existing version that matches a submission. Producers register on every start, and any broker can handle
+ * that case.
+ */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission
@@ -77,7 +80,7 @@ export async function lookUp(
   throw errors.noSchema()
 }
 
-/** Compares with one version, or with those that registering would. */
+/** Checks compatibility with one version, or with all versions that a registration would check. */
 export async function testCompatibility(
   setting: Setting,
   submission: Submission,

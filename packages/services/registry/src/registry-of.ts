@@ -3,7 +3,7 @@ import { SchemaProcess } from '@gregor/schemas'
 import { Registry } from './registry.ts'
 import { BrokerLog } from './store/broker-log.ts'
 
-/** Of `gregor.memory.max.bytes`. */
+/** The fraction of `gregor.memory.max.bytes` that the registry may use. */
 const MEMORY_SHARE = 1 / 4
 
 const registryPart: Part<Registry> = {

@@ -29,12 +29,12 @@ export interface NewSchema {
 }
 
 export interface SubjectOverview extends Pick<Version, 'subject' | 'schemaType' | 'id' | 'version' | 'deleted'> {
-  /** How many there are. */
+  /** The number of versions. */
   readonly versions: number
   readonly level: CompatibilityLevel
 }
 
-/** The schema registry of one broker. Each method checks the rights of its caller, and fails with an HttpError. */
+/** One broker's schema registry. Each method checks the caller's permissions and reports failures as an HttpError. */
 export class Registry {
   readonly formats: SchemaService
   readonly comparer: Comparer
@@ -46,7 +46,7 @@ export class Registry {
     this.store = new Store(ports, this.comparer)
   }
 
-  /** The schema that a record names. `subject` tells the context of an id. */
+  /** Returns the schema that a record refers to. `subject` determines the context of an id. */
   async schemaOf(caller: Caller, tag: SchemaTag, subject?: string): Promise<ResolvedSchema | undefined> {
     const [use] = await this.usesOf(caller, tag, subject)
     if (use === undefined) return undefined
@@ -54,7 +54,10 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /** The schema that a key or value of a topic names, in the context that has it for a subject of that topic. */
+  /**
+   * Returns the schema that a key or value in a topic refers to, from the context in which a subject of that topic uses
+   * it.
+   */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -63,8 +66,8 @@ export class Registry {
   }
 
   /**
-   * Why Gregor must not encode a record for these subjects with this schema, or undefined if it may. `withLatest` adds the
-   * rules of the latest version of its subject.
+   * Returns why Gregor must not encode a record for these subjects with this schema, or undefined if it may.
+   * `withLatest` also considers the rules of the latest version of the schema's subject.
    */
   whyNotWritable(schema: Version, subjects: readonly string[], { withLatest = false } = {}): string | undefined {
     const { state } = this.store.reader
@@ -76,16 +79,16 @@ export class Registry {
     return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`
   }
 
-  /** The versions with an id or a GUID that the caller may read. Those of `subject` are first. */
+  /** Returns the versions with this id or GUID that the caller may read, starting with those of `subject`. */
   async usesOf(caller: Caller, tag: SchemaTag, subject = ''): Promise<Version[]> {
     const uses = await this.store.find((state, isCurrent) => {
       const hint = unaliased(state, qualified(subject))
       const all = versionsTagged(state, tag, hint)
       if (all.length === 0) return undefined
-      // The context that was asked for may have got this id meanwhile, for another schema.
+      // The requested context may have assigned this id to a different schema since our copy was updated.
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
-      // The message names no subject, or counting through the ids would list them all.
+      // The message omits the subject, so that iterating over ids does not reveal all subjects.
       if (readable.length === 0)
         throw new HttpError(
           403,
@@ -99,7 +102,7 @@ export class Registry {
     return uses ?? []
   }
 
-  /** With `inAnyContext`, other contexts are searched for a version that the default one lacks. */
+  /** With `inAnyContext`, other contexts are searched if the default context does not have the version. */
   async version(
     caller: Caller,
     subject: string,
@@ -159,7 +162,7 @@ export class Registry {
     return state.subjects().filter((subject) => state.versionsOf(subject).some(isLive) && mayRead(caller, subject))
   }
 
-  /** Each subject with its latest version, including those that are soft-deleted. */
+  /** Returns each subject with its latest version, including soft-deleted subjects. */
   async overview(caller: Caller): Promise<SubjectOverview[]> {
     const state = await this.store.current()
     const subjects = state.subjects().filter((subject) => mayRead(caller, subject))
@@ -178,7 +181,10 @@ export class Registry {
     })
   }
 
-  /** The source is made on demand: most answers need none, and a copied topic may lack what a schema refers to. */
+  /**
+   * The source is built lazily, because most responses do not need it and a copied topic may be missing a schema's
+   * references.
+   */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

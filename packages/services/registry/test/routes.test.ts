@@ -75,22 +75,22 @@ test.each<[string, unknown, unknown?]>([
     { is_compatible: false, messages: [expect.any(String)] },
     { schema: '{' }
   ]
-])('%s gives %j and writes nothing', async (...[line, expected, body]) => {
+])('%s returns %j and writes nothing', async (...[line, expected, body]) => {
   const { ask, log } = await filled()
   const before = await log.end()
   expect(await ask(line, body)).toEqual(expected)
   expect(await log.end()).toBe(before)
 })
 
-describe('registering', () => {
-  test('another subject gets the same id for the same schema, whatever its name', async () => {
+describe('registration', () => {
+  test('the same schema gets the same id under any other subject', async () => {
     const { ask, register } = await filled()
     const odd = `a/b: ü%${'x'.repeat(300)}`
     expect(await register(odd, second)).toBe(2)
     expect(await ask('GET /schemas/ids/2/subjects')).toEqual(['s', odd])
   })
 
-  test('a transitive level looks at all versions that are not deleted', async () => {
+  test('a transitive level checks all versions that are not deleted', async () => {
     const { ask, register } = await filled()
     expect(await ask('PUT /config/s', { compatibility: 'backward_transitive' })).toEqual({
       compatibility: 'BACKWARD_TRANSITIVE'
@@ -100,14 +100,14 @@ describe('registering', () => {
     expect(await register('s', third)).toBe(3)
   })
 
-  test('a schema from before normalizing was switched on is still found', async () => {
+  test('a schema registered before normalization was enabled is still found', async () => {
     const { ask, register } = new Registries()
     await register('j', { schemaType: 'JSON', schema: '{"type":"object","title":"J"}' })
     await ask('PUT /config', { normalize: true })
     expect(await register('j', { schemaType: 'JSON', schema: '{"title":"J","type":"object"}' })).toBe(1)
   })
 
-  test('Protobuf is the same as text and as a descriptor', async () => {
+  test('a Protobuf schema gets the same id as text and as a descriptor', async () => {
     const { ask, register } = new Registries()
     await register('p', { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message M { int32 a = 1; }' })
     const serialized = await ask('GET /schemas/ids/1?format=serialized')
@@ -115,7 +115,7 @@ describe('registering', () => {
     expect(await register('p', serialized)).toBe(1)
   })
 
-  test('metadata is inherited, merged with the config, and divides compatibility', async () => {
+  test('metadata is inherited, is merged with the config, and defines compatibility groups', async () => {
     const { ask, register } = new Registries()
     await ask('PUT /config/s', { compatibilityGroup: 'major', overrideMetadata: { properties: { team: 'x' } } })
     await register('s', { ...first, metadata: { properties: { major: '1' } } })
@@ -128,14 +128,14 @@ describe('registering', () => {
     })
   })
 
-  test('version -1 makes an earlier schema the latest, once', async () => {
+  test('version -1 re-registers an earlier schema as the latest, but only once', async () => {
     const { register } = await filled()
     expect([await register('s', { ...first, version: -1 }), await register('s', { ...first, version: -1 })]).toEqual([
       3, 3
     ])
   })
 
-  test('an alias stands for its subject', async () => {
+  test('an alias resolves to its subject', async () => {
     const { ask, register } = await filled()
     await ask('PUT /config/other', { alias: 's' })
     await register('other', third)
@@ -143,8 +143,8 @@ describe('registering', () => {
   })
 })
 
-describe('deleting', () => {
-  test('a soft-deleted schema is found only by its id, and returns with that id', async () => {
+describe('deletion', () => {
+  test('a soft-deleted schema is found only by id, and keeps that id when registered again', async () => {
     const { ask, register } = await filled()
     expect([await ask('DELETE /subjects/s/versions/latest'), await ask('DELETE /subjects/s/versions/2')]).toEqual([
       2, 40406
@@ -157,7 +157,7 @@ describe('deleting', () => {
     expect(await ask('GET /subjects/s/versions?deleted=true')).toEqual([2, 3])
   })
 
-  test('a permanent deletion takes config and mode along', async () => {
+  test("a permanent deletion also removes the subject's config and mode", async () => {
     const { ask } = await filled()
     await ask('PUT /config/s', { compatibility: 'NONE' })
     await ask('PUT /mode/s', { mode: 'READWRITE' })
@@ -170,7 +170,7 @@ describe('deleting', () => {
 })
 
 describe('references', () => {
-  test('keep their target, even when they are soft-deleted', async () => {
+  test('prevent deletion of their target, even if the referring schema is soft-deleted', async () => {
     const { ask, register } = new Registries()
     await register('part', avro('Part', 'a'))
     await register('whole', referring('part', -1))
@@ -185,7 +185,7 @@ describe('references', () => {
     expect(await ask('GET /subjects/part/versions?deleted=true')).toEqual([1, 2])
   })
 
-  test('may be written out in a lookup', async () => {
+  test('can be inlined in a lookup', async () => {
     const { ask, register } = new Registries()
     await register('part', avro('Part', 'a'))
     await register('whole', referring('part'))
@@ -195,7 +195,7 @@ describe('references', () => {
 })
 
 describe('modes', () => {
-  test('READONLY refuses all changes but that of the mode', async () => {
+  test('READONLY rejects all changes except mode changes', async () => {
     const { ask, register } = await filled()
     await ask('PUT /mode', { mode: 'READONLY' })
     expect([
@@ -209,7 +209,7 @@ describe('modes', () => {
     expect(await ask('GET /mode/s')).toBe(40409)
   })
 
-  test('IMPORT takes ids and versions from the caller, and overwrites none', async () => {
+  test('IMPORT uses the ids and versions from the caller, and never overwrites existing ones', async () => {
     const { ask, register } = await filled()
     await ask('DELETE /subjects/s')
     await ask('PUT /mode', { mode: 'IMPORT' })
@@ -227,7 +227,7 @@ describe('modes', () => {
 })
 
 describe('contexts', () => {
-  test('count their own ids, and are searched after the default one', async () => {
+  test('have separate id sequences, and are searched after the default context', async () => {
     const { ask } = await filled()
     expect(await ask('POST /contexts/.c/subjects/t/versions', third)).toEqual({ id: 1 })
     expect([await ask('GET /subjects'), await ask('GET /contexts/.c/subjects')]).toEqual([[':.c:t', 's'], [':.c:t']])
@@ -240,7 +240,7 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
-  test('give a version that the default one lacks, such as the reference of a schema that was found by its id', async () => {
+  test('supply a version that is missing from the default context, such as a reference of a schema found by id', async () => {
     const { ask } = await filled()
     for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
     for (const version of ['1', 'latest'])
@@ -255,7 +255,7 @@ describe('contexts', () => {
     expect(await ask('DELETE /subjects/t/versions/1')).toBe(40401)
   })
 
-  test('stand between the level of a subject and the global one', async () => {
+  test('have a compatibility level that overrides the global level but not the subject level', async () => {
     const { ask } = new Registries()
     for (const [path, compatibility] of [
       ['/config', 'FULL'],
@@ -269,8 +269,8 @@ describe('contexts', () => {
   })
 })
 
-describe('answers', () => {
-  test('have the newer fields for clients that take them', async () => {
+describe('responses', () => {
+  test('include the newer fields only for clients that accept them', async () => {
     const { ask } = await filled()
     const response = (await ask('GET /subjects/s/versions/1', undefined, allFields)) as { guid: string }
     expect(response).toMatchObject({ schemaType: 'AVRO', ts: 1000, deleted: false })
@@ -283,19 +283,19 @@ describe('answers', () => {
     [{ accept: 'application/*;q=0.5, application/json' }, 200, 'application/json'],
     [{ accept: 'application/json;q=0' }, 406, 'application/vnd.schemaregistry.v1+json'],
     [{ accept: 'application/json', 'content-type': 'text/plain' }, 415, 'application/json']
-  ])('to %j have status %i and type %s', async (headers, status, type) => {
+  ])('to a request with %j have status %i and content type %s', async (headers, status, type) => {
     const response = await new Registries().send('PUT /config', { normalize: true }, { headers })
     expect(response).toMatchObject({ status, headers: { 'content-type': type } })
   })
 
-  test('list many large schemas in parts', async () => {
+  test('stream a long list of large schemas in chunks', async () => {
     const { ask, register } = new Registries()
     for (const name of 'ABC') await register(name, avro(name, 'x'.repeat(40_000)))
     expect(await ask('GET /schemas')).toMatchObject([{ id: 1 }, { id: 2 }, { id: 3 }])
   })
 })
 
-describe('rights', () => {
+describe('permissions', () => {
   const all = ['Describe s', 'Write s', 'Delete s', 'AlterConfigs s', 'AlterConfigs cluster']
 
   test.each([
@@ -317,14 +317,14 @@ describe('rights', () => {
     ['DELETE /config', 'AlterConfigs cluster'],
     ['PUT /mode/s', 'AlterConfigs cluster'],
     ['DELETE /contexts/.c', 'AlterConfigs cluster']
-  ])('%s needs %s', async (line, permission) => {
+  ])('%s requires %s', async (line, permission) => {
     const { ask } = await filled()
     const body = { ...first, compatibility: 'NONE', mode: 'READONLY' }
     expect(await ask(line, body, { rights: all.filter((other) => other !== permission) })).toBe(40301)
     expect(await ask(line, body, { rights: [permission] })).not.toBe(40301)
   })
 
-  test('lists, aliases and references open no foreign subject, but a schema opens what it refers to', async () => {
+  test('lists, aliases and references expose no unauthorized subject, but a readable schema exposes its references', async () => {
     const { ask, register } = new Registries()
     const as = { rights: all }
     await register('part', avro('Part', 'a'))
@@ -338,7 +338,7 @@ describe('rights', () => {
     expect(await ask('GET /subjects/part/versions/1', null, as)).toMatchObject({ id: 1 })
   })
 
-  test('the audit log has each change once', async () => {
+  test('the audit log records each change once', async () => {
     const { audited, register } = await filled()
     await register('s', first)
     expect(audited).toEqual([1, 2].map((n) => `RegisterSchema subject s {"id":${n},"version":${n}}`))

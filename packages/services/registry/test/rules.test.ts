@@ -17,15 +17,15 @@ function setUp() {
 }
 
 test.each<[string, object, boolean]>([
-  ['a rule for fields', domain(), true],
-  ['a rule for the payload', { encodingRules: [hide] }, true],
+  ['a field rule', domain(), true],
+  ['a payload rule', { encodingRules: [hide] }, true],
   ['a condition', domain({ kind: 'CONDITION', mode: 'WRITE' }), true],
   ['a rule without a mode', domain({ mode: undefined }), true],
-  ['a rule that a server is to run', { ...domain(), enableAt: 'SERVER' }, true],
+  ['a server-side rule', { ...domain(), enableAt: 'SERVER' }, true],
   ['a disabled rule', domain({ disabled: true }), false],
   ['a disabled rule set', { ...domain(), enableAt: 'NONE' }, false],
-  ['a rule for readers', domain({ mode: 'READ' }), false],
-  ['a migration', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
+  ['a read rule', domain({ mode: 'READ' }), false],
+  ['a migration rule', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
   ['no rules', { domainRules: [] }, false]
 ])('a schema with %s (%j) prevents writes: %s', async (_, ruleSet, prevents) => {
   const { register, problemOf } = setUp()
@@ -33,7 +33,7 @@ test.each<[string, object, boolean]>([
   expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)
 })
 
-test.each(['defaultRuleSet', 'overrideRuleSet'])('the %s of a config applies to older schemas too', async (key) => {
+test.each(['defaultRuleSet', 'overrideRuleSet'])("a config's %s also applies to older schemas", async (key) => {
   for (const path of ['/config', '/config/t-value', '/config/other-value']) {
     const { register, ask, problemOf } = setUp()
     await register('other-value', avro('A'))

@@ -10,7 +10,7 @@ const record = (key: object, value: object | null): StoreRecord => ({
   value: value && JSON.stringify(value)
 })
 
-test('records are those of Confluent, byte for byte', async () => {
+test("records match Confluent's byte for byte", async () => {
   const { ask, register, log } = new Registries()
   await register(':.c:s', { schema: '"int"' })
   await ask('PUT /config', { compatibility: 'FULL' })
@@ -26,7 +26,7 @@ test('records are those of Confluent, byte for byte', async () => {
   ])
 })
 
-test('reads and refused changes do not create the topic', async () => {
+test('reads and rejected changes do not create the topic', async () => {
   const { ask, register, log } = new Registries()
   expect([await ask('GET /subjects'), await ask('DELETE /subjects/s'), await register('s', { schema: '{' })]).toEqual([
     [],
@@ -36,13 +36,13 @@ test('reads and refused changes do not create the topic', async () => {
   expect(log.current).toBeUndefined()
 })
 
-test('a first change that takes long, as in a large registry, is still made', async () => {
+test('a slow first change, as in a large registry, is still applied', async () => {
   const registries = new Registries()
   registries.log.beforeAppend = async () => (registries.nowMs += 60_000)
   expect(await registries.register('a', a)).toBe(1)
 })
 
-test('a full registry takes nothing new until something is deleted', async () => {
+test('a full registry rejects new entries until something is deleted', async () => {
   const { ask, register } = Object.assign(new Registries(), { bytesMax: 10_000 })
   const large = avro('A', 'x'.repeat(10_000))
   expect([await register('a', large), await register('a', large), await register('b', b)]).toEqual([1, 1, 42209])
@@ -50,15 +50,15 @@ test('a full registry takes nothing new until something is deleted', async () =>
   expect(await register('b', b)).toBe(2)
 })
 
-describe('no id is given twice', () => {
-  test('when brokers are asked at once', async () => {
+describe('no id is assigned twice', () => {
+  test('when several brokers receive requests concurrently', async () => {
     const { register } = new Registries()
     const ids = await Promise.all([a, b, c, a, b, c].map((schema, n) => register(`s${n}`, schema, { broker: n + 1 })))
     expect(ids.slice(3)).toEqual(ids.slice(0, 3))
     expect(new Set(ids)).toEqual(new Set([1, 2, 3]))
   })
 
-  test('when the leader is replaced and returns between its decision and its write', async () => {
+  test('when the leader is replaced and re-elected between its decision and its write', async () => {
     const { register, log } = new Registries()
     await register('a', a)
     log.beforeAppend = async () => {
@@ -76,7 +76,7 @@ describe('no id is given twice', () => {
     expect(await Promise.all([register('b', b), register('c', c)])).toEqual([2, 3])
   })
 
-  test('and compaction changes no answer, whatever came before', async () => {
+  test('after any sequence of changes, and compaction does not change any response', async () => {
     const step = fc.record({
       kind: fc.constantFrom('register', 'register', 'subject', 'version', 'purge', 'elect', 'compact'),
       subject: fc.constantFrom('s', 't'),
@@ -109,7 +109,7 @@ describe('no id is given twice', () => {
 })
 
 describe('when the leader fails', () => {
-  test('known schemas are served, and nothing is said to be missing', async () => {
+  test('known schemas are still served, and unknown ones are not reported as missing', async () => {
     const { ask, register, log } = new Registries()
     for (const [subject, schema] of Object.entries({ a, ':.c:b': b, ':.c:c': c })) await register(subject, schema)
     await ask('GET /subjects')
@@ -122,7 +122,7 @@ describe('when the leader fails', () => {
     expect(await ask('GET /master_available')).toEqual({ master_available: false })
   })
 
-  test('a deletion that is in doubt is not repeated', async () => {
+  test('a deletion with an unknown outcome is not retried', async () => {
     const { ask, register, log } = new Registries()
     for (const schema of [a, avro('A', 'a?')]) await register('a', schema)
     log.delaysNext = true
@@ -131,7 +131,7 @@ describe('when the leader fails', () => {
     expect(await ask('GET /subjects/a/versions')).toEqual([1])
   })
 
-  test('a broker that has missed tombstones reads the topic anew', async () => {
+  test('a broker that has missed tombstones reloads the topic', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     await register('a', a)
@@ -143,7 +143,7 @@ describe('when the leader fails', () => {
   })
 })
 
-describe('a topic of another registry', () => {
+describe('a topic written by another registry', () => {
   const stored = (subject: string, id: number, content: object, key: object = {}): StoreRecord =>
     record(
       { keytype: 'SCHEMA', subject, version: 1, magic: 1, ...key },
@@ -154,7 +154,7 @@ describe('a topic of another registry', () => {
     ['Confluent', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 0 }],
     ['Karapace', { subject: 's', version: 1, magic: 1, keytype: 'SCHEMA' }],
     ['Redpanda', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 1, seq: 0, node: 2 }]
-  ])('with keys as %s spells them: schemas are found, and stay deleted', async (_, key) => {
+  ])('with keys encoded by %s, schemas are found and deletions survive compaction', async (_, key) => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(
@@ -178,7 +178,7 @@ describe('a topic of another registry', () => {
     expect(await register('t', b)).toBe(42)
   })
 
-  test('may have records that cannot be read, whose ids stay taken', async () => {
+  test('may contain unreadable records, whose ids are not reused', async () => {
     const { ask, register, log, warnings } = new Registries()
     log.add({ key: '', value: '{' }, record({ keytype: 'NEW' }, {}), record({ keytype: 'ASSOC' }, {}))
     log.add(
@@ -191,7 +191,7 @@ describe('a topic of another registry', () => {
     expect(await register('a', a)).toBe(10)
   })
 
-  test('may have one id for two schemas: the first wins for good', async () => {
+  test('may assign one id to two schemas, in which case the first always wins', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 1, a), stored('b', 1, b))
@@ -200,7 +200,7 @@ describe('a topic of another registry', () => {
     expect([await ask('GET /schemas/ids/1?subject=b'), await register('b', b)]).toEqual([a, 2])
   })
 
-  test('may have a write of Redpanda that lost a race, also in a copy with other offsets', async () => {
+  test('may contain a Redpanda write that lost a race, which is ignored even in a copy with different offsets', async () => {
     const { ask, log } = new Registries()
     log.add(
       stored('a', 1, a, { seq: 7, node: 0 }),
@@ -210,7 +210,7 @@ describe('a topic of another registry', () => {
     expect(await ask('GET /schemas')).toMatchObject([a, c])
   })
 
-  test('may have deleted its highest id, which the first change saves from compaction', async () => {
+  test('may have its highest id deleted, which the first change preserves across compaction', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))

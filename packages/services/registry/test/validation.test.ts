@@ -35,7 +35,7 @@ function setUp(strategy = 'TopicName') {
 }
 
 test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
-  'each record at fault is named once (codec %i)',
+  'reports each invalid record once (codec %i)',
   async (codec) => {
     const { register, check } = setUp()
     await register('t-value', avro('A'))
@@ -57,7 +57,7 @@ test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
   }
 )
 
-test('an id passes from its registration until its permanent deletion', async () => {
+test('accepts an id from its registration until its permanent deletion', async () => {
   const { register, ask, refused } = setUp()
   const record = { value: tagged(1) }
   expect(await refused(record)).toEqual([0])
@@ -69,7 +69,7 @@ test('an id passes from its registration until its permanent deletion', async ()
   expect(await refused(record)).toEqual([0])
 })
 
-test('a header counts before the prefix', async () => {
+test('a schema header takes precedence over the prefix', async () => {
   const { register, refused } = setUp()
   await register('t-value', avro('A'))
   const naming = (name: string) => [
@@ -87,7 +87,7 @@ test('a header counts before the prefix', async () => {
 test.each([
   ['RecordName', ''],
   ['TopicRecordName', 't-']
-])('%sStrategy looks under the name of the record or message', async (strategy, prefix) => {
+])('%sStrategy looks up the subject by record or message name', async (strategy, prefix) => {
   const { register, refused } = setUp(strategy)
   await register(`${prefix}x.A`, avro('x.A'))
   await register('t-value', avro('B'))
@@ -99,7 +99,7 @@ test.each([
   expect(await refused(...values.map((value) => ({ value })))).toEqual([1, 3, 4, 5])
 })
 
-test('the answer and the decompression are bounded', async () => {
+test('limits the response size and concurrent decompression', async () => {
   const { check, refused } = setUp()
   expect(await refused(...Array.from({ length: 3000 }, (_, id) => ({ value: tagged(id) })))).toHaveLength(1000)
   expect(await check([{ value: Buffer.alloc(200_000) }], CompressionCodec.GZIP)).toMatchObject({
@@ -107,7 +107,7 @@ test('the answer and the decompression are bounded', async () => {
   })
 })
 
-test('without a leader, known ids pass and unknown ones are not refused for good', async () => {
+test('without a leader, accepts known ids and fails unknown ones with a retriable error', async () => {
   const { register, log, refused } = setUp()
   await register('t-value', avro('A'))
   await refused({ value: tagged(1) })

@@ -5,7 +5,7 @@ import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { RunningNode } from '@gregor/server/node'
 import type { HardState, RaftMessage } from 'raft-ts'
 
-/** Something that must never happen did. `invariant` is its code in docs/reference/codes.md, such as P3. */
+/** An invariant violation. `invariant` is its code in docs/reference/codes.md, such as P3. */
 export class Violation extends Error {
   override readonly name = 'Violation'
   readonly invariant: string
@@ -16,100 +16,100 @@ export class Violation extends Error {
   }
 }
 
-/** `min.insync.replicas` in every node's server.properties: topics may say otherwise. */
+/** `min.insync.replicas` in every node's server.properties. Topics can override it. */
 export const MIN_INSYNC_REPLICAS_DEFAULT = 2
 
-/** `broker.rack` of a node: each has its own. */
+/** A node's `broker.rack`. Each node is in its own rack. */
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`
 
-/** One node of the simulated cluster, over all its processes. */
+/** One node of the simulated cluster, across process restarts. */
 export interface ObservedNode {
   readonly id: number
-  /** Process starts so far; names the present process. */
+  /** The number of process starts so far, which identifies the current process. */
   readonly incarnation: number
-  /** Whether a process exists (it may be starting, or be frozen). */
+  /** Whether a process exists. It may still be starting, or be frozen. */
   readonly up: boolean
-  /** The running node; undefined while it starts and when it is down. */
+  /** The running node, or undefined while it is starting or down. */
   readonly running: RunningNode | undefined
-  /** Its disk as the process sees it. Outlives the process; a crash replaces it. */
+  /** The node's disk as its process sees it. The contents outlive the process, but a crash replaces this object. */
   readonly disk: MemoryFileSystem
-  /** Term and vote that the disk would give back after a power cut. */
+  /** The term and vote that would be read from the disk after a power failure. */
   readonly durableVote: HardState | undefined
-  /** How often the operator emptied its disk. */
+  /** How often the operator has wiped the node's disk. */
   readonly wipes: number
-  /** How often its metadata log was lost and began anew, as the node knows. */
+  /** How often the node has detected the loss of its metadata log and started a new one. */
   readonly metadataLosses: number
-  /** A bit of a log was flipped on its disk: a log there may be set aside, and begin anew. */
+  /** Whether a bit was flipped in one of the node's logs, so that a log may be set aside and recreated. */
   readonly damaged: boolean
-  /** A log dir of it failed: logs in it are left behind, and begin anew in another. */
+  /** Whether one of the node's log directories has failed, so that its logs are recreated in another directory. */
   readonly lostDir: boolean
 }
 
 /** The cluster as checkers and faults see it. */
 export interface ObservedCluster {
-  /** Of a process that is never killed. */
+  /** The clock of a process that is never killed. */
   readonly clock: Clock & Scheduler
   readonly nodes: readonly ObservedNode[]
   node(id: number): ObservedNode
   readonly seed: number
   /** Simulated time. */
   readonly nowMs: number
-  /** All work, and nothing has struck them but slow processes. */
+  /** Whether all nodes are up and slow processes have been the only fault. */
   readonly onlySlow: boolean
 }
 
-/** An object of the bucket has come or gone. Times are simulated ones. */
+/** The creation or deletion of an object in the bucket. All times are simulated. */
 export interface BucketChange {
   readonly key: string
-  /** Undefined = it is deleted. */
+  /** The object's content, or undefined if it was deleted. */
   readonly bytes: Buffer | undefined
-  /** Who asked for it. */
+  /** The node that made the request. */
   readonly nodeId: number
   readonly sentMs: number
   readonly arrivedMs: number
-  /** The call had ended before. */
+  /** Whether the change took effect after the call had already returned. */
   readonly isLate: boolean
 }
 
 /**
- * Watches the cluster from outside of all its processes. Each hook is called synchronously, in the order of simulated
- * events; it must be quick, change nothing, draw no random numbers, and throw a Violation when an invariant is broken.
+ * Observes the cluster from outside its processes. Hooks are called synchronously in simulated event order. They must
+ * be fast, have no side effects on the cluster, use no random numbers, and throw a Violation if an invariant is broken.
  */
 export interface Checker {
   readonly name: string
-  /** The node's process has come up: `running` is there. Subscribe to its parts here. */
+  /** Called when the node's process has started and `running` is set. Subscribe to its components here. */
   started?(node: ObservedNode): void
-  /** The process is gone, by crash or in peace. */
+  /** Called when the process has crashed or shut down cleanly. */
   stopped?(node: ObservedNode): void
-  /** A Raft message leaves the process. */
+  /** Called when the process sends a Raft message. */
   raftSent?(node: ObservedNode, message: RaftMessage): void
-  /** A write to the node's metadata log has become durable. */
+  /** Called when a write to the node's metadata log has become durable. */
   raftWritten?(node: ObservedNode, write: RaftWrite): void
-  /** The node has applied an entry, or a snapshot, of the metadata log. */
+  /** Called when the node has applied a metadata log entry or snapshot. */
   applied?(node: ObservedNode, delta: MetadataDelta, image: MetadataImage): void
   bucketChanged?(change: BucketChange): void
-  /** An event has run in this node, and all that follows from it at once. */
+  /** Called after an event on this node, once its microtasks have run. */
   afterEvent?(node: ObservedNode): void
-  /** Everything is healed, at rest and idle. */
+  /** Called when the cluster has healed and is idle. */
   atEnd?(): Promise<void> | void
 }
 
-/** A client's connection to one broker. Frames are without their size prefix. */
+/** A client's connection to one broker. Frames do not include their size prefix. */
 export interface ClientConnection {
   send(frame: Buffer): void
   close(): void
 }
 
-/** What simulated clients reach. Nothing of it fails by throwing. */
+/** The environment of simulated clients. None of its methods throws. */
 export interface ClientWorld {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
-  /** Every node that may be asked for metadata; clients address brokers by node id. */
+  /** The nodes that clients can query for metadata. Clients address brokers by node id. */
   readonly brokerIds: readonly number[]
   /**
-   * Opens a connection to the process that runs there now. A connection that cannot be made, or that breaks, is told by
-   * `onClosed`, once, later; nothing comes after it.
+   * Opens a connection to the node's current process. If the connection fails or breaks, `onClosed` is called once,
+   * asynchronously, and no further callbacks follow.
    */
   connect(
     nodeId: number,
@@ -119,7 +119,7 @@ export interface ClientWorld {
   note(text: string): void
 }
 
-/** Topics and settings that a seed drew. */
+/** The topics and settings chosen for a seed. */
 export interface WorkloadShape {
   readonly topics: readonly {
     readonly name: string
@@ -130,21 +130,24 @@ export interface WorkloadShape {
   }[]
 }
 
-/** Simulated clients with one purpose, and the check of all that they were told. */
+/** A set of simulated clients with one purpose, together with the checks of the responses that they received. */
 export interface Workload {
   readonly name: string
-  /** What must be done before any trouble, once the topics are there. */
+  /** Setup that runs after the topics are created and before any fault. */
   prepare?(): Promise<void>
   start(): void
-  /** Like `stop`, but producers keep writing. Undefined = it has none that do. */
+  /** Like `stop`, but producers keep writing. Undefined if the workload has no such producers. */
   stopAllButProducers?(): void
-  /** Starts nothing new; what is under way comes to its end. */
+  /** Stops starting new operations, and lets those in progress finish. */
   stop(): void
-  /** Whether nothing is under way. */
+  /** Whether no operation is in progress. */
   readonly idle: boolean
-  /** What a good run shows that it did, for the coverage figures: such as records acknowledged. */
+  /** Statistics for the coverage report, such as the number of acknowledged records. */
   counts(): Readonly<Record<string, number>>
-  /** After healing and `stop`: reads back what is there, and throws a Violation when it is not what clients were told. */
+  /**
+   * Called after healing and `stop`. Reads back the final state, and throws a Violation if it contradicts the responses
+   * that clients received.
+   */
   check(): Promise<void>
 }
 

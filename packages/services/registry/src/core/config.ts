@@ -7,11 +7,11 @@ const policies: readonly CompatibilityPolicy[] = ['STRICT', 'LENIENT']
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const
 export type Mode = (typeof modes)[number]
 
-/** What is set for one scope. */
+/** The config of one scope. */
 export type Config = Readonly<ReturnType<typeof readConfig>>
 
 export function readConfig(fields: Fields) {
-  // Requests name the level in one way, records and answers in another.
+  // Requests call this field `compatibility`, while records and responses call it `compatibilityLevel`.
   const level = textIn(fields, 'compatibility') ?? textIn(fields, 'compatibilityLevel')
   return present({
     alias: textIn(fields, 'alias'),

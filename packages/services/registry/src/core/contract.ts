@@ -2,14 +2,14 @@ import { hash } from 'node:crypto'
 import { errors } from './errors.ts'
 import { canonicalText, type Fields, objectIn, objectsIn, present, textIn } from './fields.ts'
 
-/** What a schema carries for its clients. The registry stores and merges it, and the clients run the rules. */
+/** The metadata and rules attached to a schema. The registry stores and merges them, and clients execute the rules. */
 export interface Contract {
   readonly metadata?: Fields | undefined
   readonly ruleSet?: Fields | undefined
 }
 
 const ruleLists = ['migrationRules', 'domainRules', 'encodingRules']
-/** The property that makes a new version of a schema that is otherwise the same. */
+/** The metadata property that forces a new version of an otherwise identical schema. */
 const versionProperty = 'confluent:version'
 
 export function metadataIn(fields: Fields, name: string): Fields | undefined {
@@ -29,7 +29,10 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/** A misspelt list would be stored, and no client would run its rules. Only for requests: stored rule sets must still load. */
+/**
+ * A misspelled rule list would be stored, but never executed by clients. Applies only to requests, because stored rule
+ * sets must still load.
+ */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -50,7 +53,10 @@ export function withVersion(contract: Contract, version: number | undefined): Co
 
 const digests = new WeakMap<Contract, string>()
 
-/** Equal for contracts that differ at most in the version that they name. Each lookup needs those of a whole subject. */
+/**
+ * A digest that is equal for contracts that differ only in `confluent:version`. Each lookup needs the digests of a
+ * whole subject.
+ */
 export function contractDigest(contract: Contract): string {
   if (!digests.has(contract)) digests.set(contract, hash('sha256', canonicalText(withVersion(contract, undefined))))
   return digests.get(contract)!
@@ -65,7 +71,7 @@ export function requireSmall(fields: object): void {
   throw errors.tooLarge('Metadata, rules and the list of references must not exceed 128 KiB in total.')
 }
 
-/** Where both have a tag, property or rule of the same name, `over` wins. */
+/** If both contracts have a tag, property or rule with the same name, `over` wins. */
 export function mergeContracts(under: Contract, over: Contract): Contract {
   return { metadata: mergeMetadata(under.metadata, over.metadata), ruleSet: mergeRuleSets(under.ruleSet, over.ruleSet) }
 }

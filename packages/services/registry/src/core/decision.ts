@@ -1,6 +1,6 @@
 import type { Entry } from './records.ts'
 
-/** The answer to a change, which holds once the entries are stored. They are stored together or not at all. */
+/** The result of a change, which takes effect once the entries are stored. The entries are written atomically. */
 export interface Decision<Answer> {
   readonly entries: readonly Entry[]
   readonly answer: Answer

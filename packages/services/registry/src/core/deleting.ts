@@ -21,7 +21,7 @@ export function deleteSubject(state: RegistryState, { scope: subject, permanent 
   }
   if (live.length === 0) throw errors.subjectDeleted(subject)
   requireUnreferenced(state, live, isLive)
-  // Compaction keeps only the last such record, so it must cover what earlier ones did.
+  // Compaction keeps only the last DELETE_SUBJECT record, so it must also cover the versions of earlier ones.
   return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], answer: numbersOf(live) }
 }
 
@@ -43,7 +43,10 @@ export function deleteVersion(
   return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), answer }
 }
 
-/** Other schemas that were given the id of this one. They must stay behind it in the topic, or one would win after compaction. */
+/**
+ * Other schemas that were assigned the same id. They must stay after this one in the topic, or one of them would win
+ * after compaction.
+ */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
   return state.withId(contextOf(version.subject), version.id).filter(({ guid }) => guid !== version.guid)
@@ -56,7 +59,7 @@ export function deleteContext(state: RegistryState, { scope }: { readonly scope:
   return { entries: exists ? [{ type: 'CONTEXT', context }] : [], answer: null }
 }
 
-/** Removes versions for good. Their ids stay taken. */
+/** Permanently deletes versions. Their ids are never reused. */
 export function purge(state: RegistryState, versions: readonly Version[]): Entry[] {
   requireUnreferenced(state, versions, () => true)
   const contexts = new Set(versions.map(({ subject }) => contextOf(subject)))
@@ -64,7 +67,7 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** Notes the highest ids that another registry has deleted, before compaction removes their last trace. */
+/** Records the highest ids that another registry has deleted, before compaction removes all trace of them. */
 export function idsToKeep(state: RegistryState): Entry[] {
   const atRisk = [...state.highestIds].filter(
     ([context, id]) => state.notedIds.get(context) !== id && state.withId(context, id).length === 0

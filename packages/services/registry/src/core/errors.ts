@@ -5,7 +5,7 @@ import { SUBJECT_LENGTH_MAX } from './subject.ts'
 export const registryError = (code: number, message: string): HttpError =>
   new HttpError(Number(String(code).slice(0, 3)), message, { code })
 
-/** The errors of Confluent's API. Clients match the short messages too, so those keep their customary words. */
+/** The errors of Confluent's API. Clients also match on the short messages, so those keep Confluent's wording. */
 export const errors = {
   noSubject: (subject: string) => registryError(40401, `Subject '${subject}' not found.`),
   noVersion: (version: number | string) => registryError(40402, `Version ${version} not found.`),

@@ -1,6 +1,6 @@
 import { errors } from './errors.ts'
 
-/** A JSON object from a request or from a record. Null counts as absent in both. */
+/** A JSON object from a request or a record. Null fields are treated as absent. */
 export type Fields = Readonly<Record<string, unknown>>
 
 export const INT32_MAX = 2 ** 31 - 1
@@ -38,14 +38,14 @@ export function required<Value>(
   return value
 }
 
-/** The fields that have a value, so that spreading the result overwrites no others. */
+/** Returns only the fields that have a value, so that spreading the result does not overwrite other fields. */
 export function present<Shape extends object>(fields: Shape): { [Name in keyof Shape]?: NonNullable<Shape[Name]> } {
   return Object.fromEntries(
     Object.entries(fields).filter(([, value]) => value !== undefined && value !== null)
   ) as object
 }
 
-/** Equal for values that differ only in the order of keys, or in fields that are null or empty. */
+/** Returns a canonical string that ignores key order and null or empty fields. */
 export function canonicalText(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? '' : `[${value.map(canonicalText).join()}]`
   if (!isFields(value)) return value === undefined || value === null ? '' : JSON.stringify(value)

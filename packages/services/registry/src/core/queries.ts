@@ -14,7 +14,7 @@ export function effectiveConfig(state: RegistryState, scope: string): EffectiveC
   })
 }
 
-/** What a scope sets itself, with the level in force: clients expect one in every answer. */
+/** Returns the scope's own config plus the effective compatibility level, which clients expect in every response. */
 export function ownConfig(state: RegistryState, scope: string): EffectiveConfig | undefined {
   const own = state.configs.get(scope)
   if (own === undefined && scope !== globalScope) return undefined
@@ -36,13 +36,13 @@ export function requireWritable(state: RegistryState, scope: string): void {
   throw errors.notPermitted(`${what} is in read-only mode. Set the mode to READWRITE first.`)
 }
 
-/** The subject that a name stands for. */
+/** Resolves an alias to its subject. */
 export function unaliased(state: RegistryState, subject: string): string {
   const alias = state.configs.get(subject)?.alias
   return alias && isSubject(subject) ? qualified(alias, contextOf(subject)) : subject
 }
 
-/** The versions of a subject that must have some. */
+/** Returns the versions of a subject, and throws if it has none. */
 export function existingVersions(state: RegistryState, subject: string, { deleted = false } = {}): Version[] {
   const versions = state.versionsOf(subject).filter((version) => deleted || isLive(version))
   if (versions.length === 0) throw errors.noSubject(subject)
@@ -64,14 +64,17 @@ export function existingVersion(
   return found
 }
 
-/** Where a lookup searches: a subject without a context stands for its name in all contexts, the default one first. */
+/**
+ * Returns the subjects that a lookup searches. An unqualified name is searched in all contexts, starting with the
+ * default context.
+ */
 export function candidateSubjects(state: RegistryState, subject: string): string[] {
   return contextOf(subject) === defaultContext
     ? state.contexts().map((context) => qualified(subject, context))
     : [subject]
 }
 
-/** The first of the namesakes of a subject that has the version. */
+/** Returns the first candidate subject that has the version. */
 export function candidateSubjectWith(
   state: RegistryState,
   subject: string,
@@ -83,7 +86,7 @@ export function candidateSubjectWith(
   return candidateSubjects(state, subject).find((namesake) => state.versionsOf(namesake).some(fits))
 }
 
-/** The versions that have an id or a GUID. Each context counts its own ids, so `hint` tells which one is meant. */
+/** Returns the versions with the given id or GUID. Ids are per context, so `hint` selects the context. */
 export function versionsTagged(state: RegistryState, tag: SchemaTag, hint = globalScope): Version[] {
   if ('guid' in tag) return state.withGuid(tag.guid.toLowerCase())
   const { name } = splitSubject(hint)

@@ -4,16 +4,16 @@ import { type Fields, flagIn, integerIn, isFields, required, textIn } from './fi
 import { contentFields, guidOf, readContent, type Version } from './schema.ts'
 import { contextOf, globalScope, qualified } from './subject.ts'
 
-/** A record of `_schemas`. Both parts are JSON, and a null value is a tombstone. */
+/** A record in `_schemas`. Key and value are JSON, and a null value is a tombstone. */
 export interface StoreRecord {
   readonly key: string
   readonly value: string | null
 }
 
-/** Changes nothing. */
+/** A record that has no effect on the state. */
 export const noopRecord: StoreRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
 
-/** What a record says. An undefined value removes what was there. */
+/** The decoded content of a record. An undefined value is a tombstone. */
 export type Entry =
   | {
       readonly type: 'SCHEMA'
@@ -26,15 +26,15 @@ export type Entry =
   | { readonly type: 'CONTEXT'; readonly context: string; readonly value?: true | undefined }
   /** Soft-deletes the versions up to `value`. */
   | { readonly type: 'DELETE_SUBJECT'; readonly subject: string; readonly value?: number | undefined }
-  /** Forgets the soft-deleted versions of a scope. */
+  /** Permanently removes the soft-deleted versions of a scope. */
   | { readonly type: 'CLEAR_SUBJECT'; readonly subject: string; readonly value?: true | undefined }
   /**
-   * The highest id that a context has ever had. Other registries skip a NOOP without reading its value. Their own NOOPs have no
-   * subject, so compaction never replaces this one by theirs.
+   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. Their own
+   * NOOPs have no subject, so compaction never replaces this record with one of theirs.
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value?: number | undefined }
 
-/** The key as Confluent's registry writes it. The order of the fields matters, because compaction compares bytes. */
+/** Encodes the key exactly as Confluent's registry does. Field order matters, because compaction compares key bytes. */
 export function keyOf(entry: Entry): string {
   const keytype = entry.type
   switch (entry.type) {
@@ -89,13 +89,13 @@ export const versionEntry = (value: Version): Entry => ({
 })
 
 export interface ParsedRecord {
-  /** Undefined for what only other registries use. */
+  /** Undefined for record types that only other registries use. */
   readonly entry: Entry | undefined
   /** Redpanda adds the offset that the writer expected to get. */
   readonly sequence: number | undefined
 }
 
-/** Reads a record of any registry. Throws if it cannot be read. */
+/** Parses a record written by any supported registry. Throws if it is malformed. */
 export function parseRecord(record: StoreRecord, timestamp: number): ParsedRecord {
   const key = parseFields(record.key)
   const value = record.value === null || record.value === '' ? undefined : parseFields(record.value)
@@ -137,13 +137,16 @@ function readEntry(key: Fields, value: Fields | undefined, timestamp: number): E
 
 function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   const content = { ...readContent(value), schema: required(textIn, value, 'schema') }
-  // Confluent's registry stores the GUID where it cannot be computed from the record.
+  // Confluent's registry stores the GUID if it cannot be computed from the record.
   const md5 = Buffer.from(textIn(value, 'md5') ?? '', 'base64')
   const guid = md5.length === 16 ? guidOfBytes(md5) : guidOf(content)
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** The id in a record that cannot be read otherwise, such as a schema of an unknown type. Records may still carry that id. */
+/**
+ * Extracts the id from an otherwise unreadable record, such as a schema of an unknown type, because data may still
+ * refer to that id.
+ */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

@@ -4,10 +4,10 @@ import { type Content, isLive, type Reference, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf, qualified } from './subject.ts'
 
-/** A schema in its subject, whose context is that of its references too. */
+/** A schema together with its subject, which also determines the context of its references. */
 export type Placed = Content & { readonly subject: string }
 
-/** Limits of all that one schema refers to, directly or not. */
+/** Limits on a schema's direct and transitive references. */
 const REFERENCES_MAX = 1000
 const REFERENCED_MIB_MAX = 8
 
@@ -20,12 +20,12 @@ export function targetOf(state: RegistryState, from: string, { name, subject: na
   )
 }
 
-/** The references with a number in place of "latest", so that the meaning of an id never changes. */
+/** Replaces "latest" in references with a version number, so that the meaning of an id never changes. */
 export function pinnedReferences(state: RegistryState, { subject, references }: Placed): Reference[] {
   return references.map((reference) => ({ ...reference, version: targetOf(state, subject, reference).version }))
 }
 
-/** A schema with the texts of all that it refers to. */
+/** Returns a schema together with the texts of all its references. */
 export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
   const references: ResolvedReference[] = []
   const seen = new Set<string>()
@@ -49,7 +49,7 @@ export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
   return { type: schema.schemaType, text: schema.schema, references }
 }
 
-/** Equal for schemas that refer to the same versions by the same names. */
+/** Returns a string that is equal for schemas that reference the same versions under the same names. */
 export function referencesText({ subject: from, references }: Placed): string {
   const texts = references.map(({ name, subject, version }) =>
     JSON.stringify([name, qualified(subject, contextOf(from)), version])

@@ -18,7 +18,7 @@ import { type Draft, guidOf, isLive, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf } from './subject.ts'
 
-/** The rules of registering. They never parse a schema: the caller tells them which texts mean the same. */
+/** The registration rules. They never parse a schema: the caller determines which texts are equivalent. */
 
 export type Proposal = Draft & Placed
 
@@ -33,7 +33,7 @@ export function checkMode(state: RegistryState, { subject, id }: Proposal): void
   }
 }
 
-/** A proposal that has only metadata or rules means the latest schema. */
+/** A proposal with only metadata or rules reuses the latest schema. */
 export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
   if (proposal.schema.trim() !== '') return proposal
   const latest = state.versionsOf(proposal.subject).findLast(isLive)
@@ -41,7 +41,10 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
   return { ...proposal, schema: latest.schema, schemaType: latest.schemaType, references: latest.references }
 }
 
-/** The metadata and rules of a new version: its own or else those of the latest, between the config's defaults and overrides. */
+/**
+ * Computes a new version's metadata and rules: its own, or else the latest version's, merged over the config's defaults
+ * and under its overrides.
+ */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal
   if (proposal.id !== undefined) return { metadata, ruleSet }
@@ -61,7 +64,7 @@ export function configured(state: RegistryState, subject: string, own: Contract)
   return mergeContracts(mergeContracts(defaults, own), overrides)
 }
 
-/** The versions of its subject that a proposal is, provided that their texts mean the same. The best match is the first. */
+/** Returns the subject's versions that match a proposal if their texts are equivalent, best match first. */
 export function possibleMatches(
   state: RegistryState,
   proposal: Proposal,
@@ -82,14 +85,17 @@ export function possibleMatches(
   return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/** For each of `ids` that a new version can take, a version that has it. Their texts must mean the same too. */
+/**
+ * Returns one version for each of `ids` that the new version could reuse. The caller must still check that the texts
+ * are equivalent.
+ */
 export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)
   return versions.filter((version) => referencesText(version) === references && isSameContract(version, proposal))
 }
 
-/** The versions that a new one must be compatible with, oldest first. */
+/** Returns the versions that a new version must be compatible with, oldest first. */
 export function comparedVersions(
   state: RegistryState,
   proposal: Placed,
@@ -103,7 +109,7 @@ export function comparedVersions(
   return level.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)
 }
 
-/** Adds a version. `twin` is the same schema, if the context has it already. */
+/** Adds a version. `twin` is an existing version of the same schema in this context, if there is one. */
 export function addVersion(state: RegistryState, proposal: Proposal, twin: Version | undefined): Decision<Version> {
   const { subject } = proposal
   const context = contextOf(subject)

@@ -6,12 +6,12 @@ import { configured } from './registering.ts'
 import type { RegistryState } from './state.ts'
 import { qualified } from './subject.ts'
 
-/** Serializers run the rules of a schema. Gregor runs none, so it must know which ones it would skip. */
+/** Serializers execute a schema's rules. Gregor does not, so it must know which rules it would skip. */
 
-/** The rules that a deserializer would apply to a record before it returns it. */
+/** The rules that a deserializer would apply to a record before returning it. */
 export interface ReadRules {
   readonly names: readonly string[]
-  /** A rule has transformed the encoded bytes as a whole, so the schema cannot decode them. */
+  /** Whether a rule transforms the whole encoded payload, so that the schema alone cannot decode it. */
   readonly transformPayload: boolean
 }
 
@@ -34,8 +34,8 @@ function activeRules({ ruleSet }: Contract, list: string, direction: 'READ' | 'W
 const nameOf = (rule: Fields): string => `"${String(rule['name'])}" (${wordIn(rule, 'type') || 'no type'})`
 
 /**
- * The rules that apply when a record is written with a schema: its own, those of the schemas that it refers to, and those
- * that the config adds to its subject or to one of `subjects`. A config applies even if the schema is older than the config.
+ * Returns the rules that apply when writing with a schema: its own, those of its references, and those that the config
+ * adds to its subject or to any of `subjects`. A config also applies to schemas that predate it.
  */
 export function writeRulesOf(state: RegistryState, schema: Placed, subjects: readonly string[]): string[] {
   const contracts = subjects.map((subject) => configured(state, unaliased(state, qualified(subject)), schema))
@@ -50,7 +50,7 @@ export function writeRulesOf(state: RegistryState, schema: Placed, subjects: rea
   return [...new Set(rules.map(nameOf))]
 }
 
-/** Conditions are left out, because they do not change a value. */
+/** Condition rules are omitted, because they do not change the value. */
 export function readRulesOf(schema: Contract): ReadRules {
   const transforms = (list: string) =>
     activeRules(schema, list, 'READ').filter((rule) => wordIn(rule, 'kind') !== 'CONDITION')

@@ -6,11 +6,11 @@ import { type Fields, integerIn, objectsIn, required, textIn } from './fields.ts
 export interface Reference {
   readonly name: string
   readonly subject: string
-  /** -1 = the latest. */
+  /** -1 means the latest version. */
   readonly version: number
 }
 
-/** What an id stands for. */
+/** The content that a schema id identifies. */
 export interface Content extends Contract {
   readonly schemaType: SchemaType
   readonly schema: string
@@ -23,16 +23,16 @@ export interface Version extends Content {
   readonly version: number
   readonly id: number
   readonly guid: string
-  /** Soft-deleted: left out of lists, but still found by its id. */
+  /** A soft-deleted version is omitted from lists, but can still be fetched by id. */
   readonly deleted: boolean
-  /** When its record was written. */
+  /** When the version's record was written. */
   readonly timestamp?: number | undefined
 }
 
 /** A schema as a client sends it. */
 export interface Draft extends Content {
   readonly id?: number | undefined
-  /** -1 = the next, unless the latest is the same. */
+  /** -1 means the next version, unless the latest version is identical. */
   readonly version?: number | undefined
 }
 
@@ -71,14 +71,14 @@ export function readDraft(fields: Fields): Draft {
   }
   requireSmall({ ...content, schema: undefined })
   requireKnownRuleKeys(content.ruleSet)
-  // Some clients send id -1 and version 0 for none.
+  // Some clients send id -1 and version 0 to mean "not set".
   const id = integerIn(fields, 'id') ?? -1
   const version = integerIn(fields, 'version') ?? 0
   if (version < -1) throw errors.invalidVersion(String(version))
   return { ...content, id: id < 0 ? undefined : id, version: version === 0 ? undefined : version }
 }
 
-/** The fields of records and answers. Both leave out what is the default. */
+/** Returns the fields shared by records and responses, omitting default values. */
 export function contentFields({ schemaType, references, metadata, ruleSet, schema }: Content): Fields {
   return {
     schemaType: schemaType === 'AVRO' ? undefined : schemaType,

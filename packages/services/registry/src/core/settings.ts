@@ -12,7 +12,7 @@ export interface Scoped {
   readonly scope: string
 }
 
-/** Fields that are not named stay as they are. */
+/** Fields that the request omits are left unchanged. */
 export function setConfig(
   state: RegistryState,
   { scope, config }: Scoped & { readonly config: Config }
@@ -49,7 +49,7 @@ export function setMode(
   return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], answer: null }
 }
 
-/** With `recursive`, the subjects of a context lose their modes too. */
+/** With `recursive`, the modes of the context's subjects are deleted too. */
 export function deleteMode(
   state: RegistryState,
   { scope, recursive }: Scoped & { readonly recursive: boolean }

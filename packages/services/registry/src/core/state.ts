@@ -15,10 +15,10 @@ interface ContextId {
   readonly id: number
 }
 
-/** About what the objects and indexes of one record take, besides its text. */
+/** Approximate memory used by one record's objects and index entries, excluding its text. */
 const OVERHEAD_BYTES = 1500
 
-/** The content of the registry, as the records of `_schemas` make it. */
+/** The registry's state, built from the records in `_schemas`. */
 export class RegistryState {
   readonly #bySubject = new VersionIndex(({ subject }) => [subject])
   readonly #byId = new VersionIndex(({ subject, id }) => [idText(contextOf(subject), id)])
@@ -32,7 +32,7 @@ export class RegistryState {
   readonly #highestIds = new Map<string, number>()
   readonly #notedIds = new Map<string, number>()
   readonly #arrivals: ContextId[] = []
-  /** For our spelling of a key, the others that the topic has. */
+  /** Maps our encoding of a key to the other encodings of that key in the topic. */
   readonly #foreignKeys = new Map<string, Set<string>>()
   readonly #sizes = new Map<string, number>()
   #bytes = 0
@@ -46,37 +46,39 @@ export class RegistryState {
     return this.#modes
   }
 
-  /** By context. Ids that were deleted permanently count too. */
+  /** The highest id in each context, including permanently deleted ids. */
   get highestIds(): ReadonlyMap<string, number> {
     return this.#highestIds
   }
 
-  /** The highest ids that have a record of their own. */
+  /** The highest ids that are stored in a dedicated NOOP record. */
   get notedIds(): ReadonlyMap<string, number> {
     return this.#notedIds
   }
 
-  /** The ids in the order in which they got their schemas. It only grows, so an index can go on where it stopped. */
+  /**
+   * The ids in the order in which they were assigned. The list is append-only, so an index can resume where it stopped.
+   */
   get arrivals(): readonly ContextId[] {
     return this.#arrivals
   }
 
-  /** About how much memory it takes. */
+  /** Approximate memory usage in bytes. */
   get bytes(): number {
     return this.#bytes
   }
 
-  /** The default context is the first. */
+  /** Returns all contexts, starting with the default context. */
   contexts(): string[] {
     return [...new Set([defaultContext, ...this.#contexts])].sort()
   }
 
-  /** Sorted. Here and below, what is soft-deleted is included. */
+  /** Returns the sorted subjects. This method and the following ones include soft-deleted entries. */
   subjects(): string[] {
     return this.#bySubject.keys().sort()
   }
 
-  /** Oldest first. */
+  /** Returns a subject's versions, oldest first. */
   versionsOf(subject: string): Version[] {
     return this.#bySubject.all(subject).sort((a, b) => a.version - b.version)
   }
@@ -96,7 +98,9 @@ export class RegistryState {
     return this.#byId.all(idText(context, id))
   }
 
-  /** The version that says what the id of this one means. Where a registry gave an id twice, the first wins. */
+  /**
+   * Returns the version that defines this version's id. If a registry assigned an id twice, the first assignment wins.
+   */
   ownerOfId(version: Version): Version {
     return this.#byId.first(idText(contextOf(version.subject), version.id)) ?? version
   }
@@ -109,14 +113,17 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /** The records that store an entry. A removal needs a tombstone for each spelling of its key, or compaction would undo it. */
+  /**
+   * Returns the records that store an entry. A deletion needs a tombstone for each encoding of its key, or compaction
+   * would undo it.
+   */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []
     return [...Array.from(foreign, (key) => ({ key, value: null })), record]
   }
 
-  /** Applies the next record. Returns what is wrong with it if it is skipped. */
+  /** Applies the next record. If the record is skipped, returns the reason. */
   apply(record: LoggedRecord): string | undefined {
     try {
       const { entry, sequence } = parseRecord(record, record.timestamp)
@@ -134,7 +141,10 @@ export class RegistryState {
     }
   }
 
-  /** When two nodes of Redpanda write with one sequence, the second does not count. Offsets alone cannot tell: a copy has others. */
+  /**
+   * If two Redpanda nodes write the same sequence number, the second write is ignored. Offsets cannot detect this,
+   * because a copied topic has different offsets.
+   */
   #lostRace(sequence: number | undefined, offset: number): boolean {
     if (sequence === undefined) return false
     if (sequence !== offset && sequence <= this.#sequence) return true

@@ -1,11 +1,11 @@
 /**
- * Names of subjects. Outside of the default context a subject is written `:.context:name`. Configs and modes belong to a
+ * Subject names. Outside the default context, a subject is written `:.context:name`. Configs and modes belong to a
  * scope: a subject, a context (`:.context:`) or the whole registry (the empty name).
  */
 
 export const defaultContext = '.'
 export const globalScope = ''
-/** In a prefix, it stands for every context. */
+/** In a subject prefix, this wildcard matches every context. */
 export const anyContext = ':*:'
 
 export function splitSubject(subject: string): { readonly context: string; readonly name: string } {
@@ -21,13 +21,13 @@ export const scopeOfContext = (context: string): string => (context === defaultC
 
 export const isSubject = (scope: string): boolean => splitSubject(scope).name !== ''
 
-/** The one spelling of a subject. It is in the context `within`, unless it names its own. */
+/** Returns the canonical name of a subject. It belongs to the context `within` unless it names its own context. */
 export function qualified(subject: string, within = defaultContext): string {
   const { context, name } = splitSubject(subject)
   return scopeOfContext(subject.startsWith(':.') ? context : within) + name
 }
 
-/** A context as clients write it in paths: `.a`, `a` or `:.a:`. */
+/** Parses a context as clients write it in paths: `.a`, `a` or `:.a:`. */
 export function contextNamed(text: string): string {
   const bare = text.replaceAll(/^:|:$/g, '')
   return bare.startsWith('.') ? bare : `.${bare}`
@@ -40,12 +40,12 @@ export function hasPrefix(subject: string, prefix: string): boolean {
   return context === wanted.context && name.startsWith(wanted.name)
 }
 
-/** A scope and those that it inherits from, the nearest first. */
+/** Returns a scope and the scopes that it inherits from, nearest first. */
 export const scopesAround = (scope: string): readonly string[] => [
   scope,
   scopeOfContext(contextOf(scope)),
   globalScope,
-  // Confluent's registry keeps the settings of all contexts here.
+  // Confluent's registry stores the settings for all contexts in this scope.
   scopeOfContext('.__GLOBAL')
 ]
 
@@ -57,5 +57,5 @@ export function isValidScope(scope: string): boolean {
   return !/\p{Cc}|^:\.|^:\*:|^(?:__GLOBAL|__EMPTY)$/u.test(name)
 }
 
-/** The topic whose ACLs count for a subject. */
+/** The topic whose ACLs apply to a subject. */
 export const topicOf = (subject: string): string => splitSubject(subject).name.replace(/-(?:key|value)$/, '')

@@ -1,6 +1,6 @@
 import type { Version } from './schema.ts'
 
-/** Finds versions by keys that are derived from them. Those of one key stay in the order in which they first came. */
+/** Indexes versions by derived keys. Versions with the same key stay in insertion order. */
 export class VersionIndex {
   readonly #keysOf: (version: Version) => readonly string[]
   readonly #groups = new Map<string, Map<string, Version>>()

@@ -16,7 +16,7 @@ export class Call {
   readonly request: HttpRequest
   readonly caller: Caller
   readonly registry: Registry
-  /** Of a path below `/contexts/{context}`. */
+  /** The context from a path under `/contexts/{context}`. */
   readonly #context: string | undefined
 
   constructor(request: HttpRequest, context: string | undefined) {
@@ -37,7 +37,7 @@ export class Call {
     return Number(text)
   }
 
-  /** Old Java clients fail on fields that they do not know, so newer ones say that they take them. */
+  /** Old Java clients fail on unknown fields, so newer clients declare that they accept them. */
   get takesAllFields(): boolean {
     return this.request.headers['confluent-accept-unknown-properties']?.toLowerCase() === 'true'
   }
@@ -50,7 +50,7 @@ export class Call {
     return this.request.query.get(name) ?? ''
   }
 
-  /** Python writes `True`. */
+  /** Case-insensitive, because Python clients send `True`. */
   flag(name: string): boolean {
     return this.text(name).toLowerCase() === 'true'
   }
@@ -67,27 +67,27 @@ export class Call {
     return this.registry.store.change(this.caller, name, input)
   }
 
-  /** The subject that the path stands for, if the caller may read it. */
+  /** Resolves the subject in the path, and checks that the caller may read it. */
   readableSubject(state: RegistryState): string {
     const subject = unaliased(state, this.subject)
     requirePermission(this.caller, 'read', subject)
     return subject
   }
 
-  /** The subjects that have `subjectPrefix` and that the caller may read. */
+  /** Returns the subjects that match `subjectPrefix` and that the caller may read. */
   listedSubjects(state: RegistryState): string[] {
     const asked = this.request.query.get('subjectPrefix') ?? anyContext
     const prefix = this.#context === undefined ? asked : this.inContext(asked.replace(anyContext, ''))
     return state.subjects().filter((subject) => hasPrefix(subject, prefix) && mayRead(this.caller, subject))
   }
 
-  /** The versions that `deleted` and `deletedOnly` ask for. */
+  /** Filters versions by the `deleted` and `deletedOnly` parameters. */
   listed(versions: readonly Version[]): readonly Version[] {
     if (this.flag('deletedOnly')) return versions.filter(({ deleted }) => deleted)
     return this.flag('deleted') ? versions : versions.filter(isLive)
   }
 
-  /** The items that `offset` and `limit` ask for. A limit below 1 is none. */
+  /** Applies the `offset` and `limit` parameters. A limit below 1 means no limit. */
   page<Item>(items: readonly Item[]): Item[] {
     const [offset, limit] = [Math.max(0, this.#integer('offset')), this.#integer('limit')]
     return items.slice(offset, limit > 0 ? offset + limit : undefined)

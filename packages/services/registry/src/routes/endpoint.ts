@@ -3,11 +3,11 @@ import { Call } from './call.ts'
 import { responseType, preferredType } from './media-types.ts'
 
 export interface Endpoint extends Omit<Route, 'handle'> {
-  /** Gives the value to send as JSON. A string or a stream is sent as it is, and null is no content. */
+  /** Returns the value to send as JSON. A string or stream is sent unchanged, and null means no content. */
   readonly answer: (call: Call) => unknown
 }
 
-/** Rights, as the reference page names them. */
+/** Permission descriptions for the reference page. */
 export const needs = {
   nothing: 'none',
   list: "Describe on each subject's topic",
@@ -18,7 +18,7 @@ export const needs = {
   administer: 'AlterConfigs on the cluster'
 }
 
-/** `contextOf` gives the context that the path names. */
+/** `contextOf` extracts the context from the request path. */
 export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
   const handle = async (request: HttpRequest): Promise<Answer> => {
     const type = responseType(request.headers['accept'])

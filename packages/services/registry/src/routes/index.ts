@@ -19,7 +19,7 @@ const inContext = new Router(
   endpoints.map((endpoint) => routeOf(endpoint, ({ param }) => contextNamed(param('context'))))
 )
 
-/** A client whose URL ends in `/contexts/.name` works in that context without knowing it. */
+/** A client whose base URL ends in `/contexts/.name` uses that context transparently. */
 const contextRoutes = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method): Route => ({
   method,
   path: '/contexts/{context}/{path*}',

@@ -7,11 +7,11 @@ export const preferredType = 'application/vnd.schemaregistry.v1+json'
 const responseTypes = [preferredType, 'application/vnd.schemaregistry+json', 'application/json']
 const bodyTypes = new Set([...responseTypes, 'application/octet-stream', ''])
 
-/** Room for the largest schema with its quotes escaped. */
+/** Large enough for the largest schema with its quotes escaped. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024
 const DEPTH_MAX = 100
 
-/** The type that the client likes best. Undefined if it accepts none of ours. */
+/** Returns the client's preferred media type, or undefined if it accepts none that we support. */
 export function responseType(accept = ''): string | undefined {
   if (accept.trim() === '') return preferredType
   const ranges = accept
@@ -32,7 +32,7 @@ export function responseType(accept = ''): string | undefined {
 
 export async function readBody(request: HttpRequest): Promise<Fields> {
   if (!bodyTypes.has(request.contentType)) {
-    // A form is what `curl -d` sends by default, so a person reads that message.
+    // `curl -d` sends a form by default, so this message is likely to be read by a person.
     const advice = request.contentType.endsWith('form-urlencoded')
       ? ". Add the header 'Content-Type: application/json'."
       : ''

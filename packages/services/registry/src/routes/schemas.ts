@@ -69,7 +69,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   }
 ]
 
-/** The list of all schemas can be as large as the registry, so it is sent in parts of about this length. */
+/** The list of all schemas can be as large as the registry, so it is streamed in chunks of about this length. */
 const PART_LENGTH = 64 * 1024
 
 function idIn({ request }: Call): SchemaTag {

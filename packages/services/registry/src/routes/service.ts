@@ -7,7 +7,7 @@ import { Unavailable } from '../store/schemas-log.ts'
 import { type Endpoint, needs } from './endpoint.ts'
 import { BODY_BYTES_MAX } from './media-types.ts'
 
-/** What concerns the registry as a whole. */
+/** Endpoints for the registry as a whole. */
 export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',

@@ -12,7 +12,7 @@ interface Row {
   readonly method: Method
   readonly path: string
   readonly does: string
-  /** For a subject. */
+  /** The permission required when the scope is a subject. */
   readonly right: string
   readonly answer: (call: Call, scope: string) => Promise<Fields>
 }
@@ -53,7 +53,8 @@ async function getConfig(call: Call, scope: string): Promise<Fields> {
 async function putConfig(call: Call, scope: string): Promise<Fields> {
   const config = readConfig(await call.body())
   if (Object.keys(config).length === 0) throw errors.invalidLevel()
-  // A topic of another registry may have them, so they are read. Nobody should believe that they act here.
+  // These fields are accepted from another registry's topic, but rejected in requests so that users do not assume they
+  // take effect.
   if (config.validateFields === true || config.validateRules === true) {
     throw errors.notPermitted(
       'This registry checks neither reserved fields nor rules. Omit validateFields and validateRules.'

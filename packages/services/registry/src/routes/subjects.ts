@@ -116,7 +116,7 @@ async function register(call: Call): Promise<Fields> {
   const found = await call.registry.register(call.caller, call.subject, await call.body(), {
     normalize: call.flag('normalize')
   })
-  // A serializer must learn of rules that the schema has inherited, since it has to run them.
+  // A serializer must be given the rules that the schema has inherited, because it has to execute them.
   const isWhole = call.takesAllFields || (found.metadata ?? found.ruleSet) !== undefined
   return isWhole ? { ...(await versionResponse(call, found)), subject: undefined } : { id: found.id }
 }

@@ -22,7 +22,7 @@ import { isSameTerm, type SchemasLog, schemasTopic, type Term, Unavailable } fro
 import { claimTopic, createTopic, topicExists } from './topic-admin.ts'
 
 const LIST_OFFSETS_VERSION = 7
-/** The first version of Produce and of Fetch that names topics by their ids. */
+/** The first Produce and Fetch version that identifies topics by id. */
 const TOPIC_IDS_VERSION = 13
 const asConsumer = { replicaId: -1, isolationLevel: 1 }
 const RESPONSE_TIMEOUT_MS = 3000
@@ -30,7 +30,9 @@ const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
-/** `_schemas`, through the requests that brokers send each other. They need none of the memory that waiting producers hold. */
+/**
+ * Accesses `_schemas` through inter-broker requests, which do not compete with blocked producers for request memory.
+ */
 export class BrokerLog implements SchemasLog {
   readonly #node: HttpNode
 
@@ -96,7 +98,8 @@ export class BrokerLog implements SchemasLog {
     })
     const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
-    // A request to this broker itself reaches the partition in the same turn, so the term cannot end in between.
+    // A request to the local broker reaches the partition in the same event-loop iteration, so the term cannot end in
+    // between.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
     const { responses } = await this.#ask(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,
@@ -138,7 +141,7 @@ export class BrokerLog implements SchemasLog {
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
     for (const batch of batchesOf(bytes)) {
-      // To skip it would lose schemas that another replica still has, and give their ids to others.
+      // Skipping the batch would lose schemas that another replica still has, and their ids would be reassigned.
       if (!hasValidCrc(bytes, batch.position)) {
         throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
       }

@@ -4,10 +4,10 @@ import type { ResultOf, Change, ChangeName } from '../changes.ts'
 import { errors, registryError } from '../core/errors.ts'
 import { schemasTopic, Unavailable } from './schemas-log.ts'
 
-/** Where the leader of `_schemas` takes changes from other brokers. */
+/** The path on which the leader of `_schemas` accepts changes from other brokers. */
 export const changesPath = '/schemas/changes'
 
-/** The status by which a broker says that it has changed nothing, and that the sender should look for the leader again. */
+/** This status means that the broker changed nothing, and that the sender should look up the leader again. */
 export const MISDIRECTED = 421
 
 export async function forward<Name extends ChangeName>(
@@ -30,6 +30,6 @@ export async function forward<Name extends ChangeName>(
   throw status === MISDIRECTED || status === 503 ? new Unavailable(message) : registryError(code, message)
 }
 
-/** Whether a change that failed in this way may have been made. */
+/** Whether a change that failed with this error may nevertheless have been applied. */
 export const isInDoubt = (error: unknown): error is HttpError =>
   error instanceof HttpError && [50002, 50003].includes(error.code)

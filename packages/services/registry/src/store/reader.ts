@@ -9,7 +9,7 @@ export interface ReaderPorts extends Time {
   readonly logger: Logger
 }
 
-/** The state that the records before `next` make. */
+/** The state built from all records before offset `next`. */
 interface Copy {
   readonly topicId: string | undefined
   readonly state: RegistryState
@@ -21,12 +21,15 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** A copy that was out of touch for longer is read anew, because compaction may have removed tombstones that it has not seen. */
+/**
+ * A copy that has been out of date for longer is reloaded, because compaction may have removed tombstones that it has
+ * not seen.
+ */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
 
-/** This broker's copy of the registry. Nothing is read before its first use. */
+/** This broker's copy of the registry. It is loaded on first use. */
 export class StoreReader {
   readonly #ports: ReaderPorts
   readonly #oneAtATime = new Semaphore(1)
@@ -39,7 +42,7 @@ export class StoreReader {
     this.#ports = ports
   }
 
-  /** It may lack the newest changes. */
+  /** The current state, which may be missing the latest changes. */
   get state(): RegistryState {
     return this.#copy.state
   }
@@ -48,7 +51,10 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /** Reads all that was acknowledged before this call. Callers share a round, but never one that has begun. */
+  /**
+   * Reads everything that was acknowledged before this call. Concurrent callers share a read, but never one that has
+   * already started.
+   */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -57,7 +63,10 @@ export class StoreReader {
     return this.#waiting
   }
 
-  /** Keeps the copy current, for those who cannot wait for the leader: checks of records, and requests during an election. */
+  /**
+   * Keeps the copy up to date for callers that cannot wait for the leader: record validation, and requests during an
+   * election.
+   */
   async #tail(): Promise<void> {
     this.#isTailing = true
     const { log, logger, scheduler, stopping } = this.#ports
@@ -108,7 +117,7 @@ export class StoreReader {
           `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
         )
       }
-      // Requests read the current copy meanwhile, and must not see half of a change.
+      // Yield only while rebuilding: requests read the current copy in the meantime, and must not see a partial change.
       if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next

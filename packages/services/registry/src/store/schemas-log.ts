@@ -3,36 +3,39 @@ import type { LoggedRecord } from '../core/state.ts'
 
 export const schemasTopic = '_schemas'
 
-/** One leadership of the partition of `_schemas`. */
+/** One leader's tenure of the `_schemas` partition. */
 export interface Term {
   readonly topicId: string
-  /** -1 = none. */
+  /** The leader's broker id, or -1 if there is none. */
   readonly leader: number
   readonly epoch: number
 }
 
 export const isSameTerm = (a: Term | undefined, b: Term): boolean => a?.topicId === b.topicId && a.epoch === b.epoch
 
-/** The leader cannot be reached or has changed. Nothing was written, so it is safe to try again. */
+/** The leader is unreachable or has changed. Nothing was written, so it is safe to retry. */
 export class Unavailable extends Error {
   override readonly name = 'Unavailable'
 }
 
-/** The port to `_schemas`. A call for a term that is over fails with `Unavailable`. */
+/** The interface to `_schemas`. A call for a term that has ended fails with `Unavailable`. */
 export interface SchemasLog {
-  /** Undefined if the cluster has no such topic. */
+  /** Returns the current term, or undefined if the topic does not exist. */
   term(): Promise<Term | undefined>
   create(): Promise<void>
-  /** Makes the topic fit to be written by this registry, or says why it is not. */
+  /** Prepares the topic for writes by this registry, or throws if it is unsuitable. */
   claim(): Promise<void>
-  /** The offset after all that was ever acknowledged. */
+  /** Returns the offset after the last acknowledged record. */
   end(term: Term): Promise<number>
-  /** Some committed records from an offset on. It waits up to `waitMs` for the first. */
+  /** Reads committed records starting at an offset, waiting up to `waitMs` for the first one. */
   read(
     term: Term,
     offset: number,
     waitMs: number
   ): Promise<{ readonly records: Iterable<LoggedRecord>; readonly next: number }>
-  /** Appends one batch as the leader, and resolves with the offset after it. After a time-out it may still be committed. */
+  /**
+   * Appends one batch as the leader, and returns the offset after it. After a timeout, the batch may still be
+   * committed.
+   */
   append(term: Term, records: readonly StoreRecord[]): Promise<number>
 }

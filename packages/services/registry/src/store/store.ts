@@ -12,11 +12,13 @@ import { StoreWriter } from './writer.ts'
 
 export interface StorePorts extends ReaderPorts {
   readonly nodeId: number
-  /** The registry takes nothing new once it needs more memory than this. */
+  /** The registry rejects new entries once it uses more memory than this. */
   readonly bytesMax: number
 }
 
-/** The registry as one store, whichever broker is asked: a read sees every change that was acknowledged before it. */
+/**
+ * Presents the registry as a single store on every broker: a read sees every change that was acknowledged before it.
+ */
 export class Store {
   readonly reader: StoreReader
   readonly #ports: StorePorts
@@ -35,7 +37,7 @@ export class Store {
     return this.reader.state
   }
 
-  /** Whether the leader answers now, or none is needed yet. */
+  /** Whether the leader is currently reachable, or no leader is needed yet. */
   async isAvailable(): Promise<boolean> {
     try {
       await this.reader.catchUp()
@@ -47,8 +49,8 @@ export class Store {
   }
 
   /**
-   * Looks for something that stays true, such as the schema of an id. Without a leader this broker's copy may answer, so that
-   * producers and consumers go on. Only a current copy can say that there is nothing.
+   * Looks up immutable data, such as the schema for an id. Without a leader, the local copy is used so that producers
+   * and consumers can continue. Only an up-to-date copy can report that something does not exist.
    */
   async find<Value>(search: (state: RegistryState, isCurrent: boolean) => Value | Promise<Value>): Promise<Value> {
     if (await this.isAvailable()) return search(this.reader.state, true)
@@ -58,7 +60,7 @@ export class Store {
     return known ?? search(await this.current(), true)
   }
 
-  /** Has the leader make a change. */
+  /** Applies a change through the leader. */
   async change<Name extends ChangeName>(
     caller: Caller,
     name: Name,
@@ -73,7 +75,7 @@ export class Store {
     )
   }
 
-  /** Makes a change as the leader. */
+  /** Applies a change on this broker, which must be the leader. */
   async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
     admit(caller, change)
     const { entries, answer } = await this.#writer.commit((state) => this.#decide(state, caller, change))
@@ -98,7 +100,7 @@ export class Store {
     { name, input }: Change<Name>
   ): Promise<Decision<ResultOf<Name>>> {
     const { decide, sets, action } = changes[name]
-    // Modes stay possible, or a full registry that is read-only could never be emptied.
+    // Mode changes are still allowed, because a full, read-only registry could otherwise never be emptied.
     if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {
       throw errors.tooLarge(
         'The schema registry is full. Delete schemas permanently, or raise gregor.memory.max.bytes.'

@@ -10,12 +10,12 @@ import { schemasTopic, Unavailable } from './schemas-log.ts'
 
 const TIMEOUT_MS = 5000
 const SET = 0
-/** Confluent's registry and Karapace elect their leaders in groups of this type. */
+/** Confluent's registry and Karapace elect their leaders in groups with this protocol type. */
 const registryProtocol = 'sr'
 
-/** Without these, schemas could be lost and their ids given again. */
+/** Without these configs, schemas could be lost and their ids reassigned. */
 const neededConfigs = Object.entries({ 'cleanup.policy': 'compact', 'unclean.leader.election.enable': 'false' })
-/** Operators may choose other values. */
+/** Defaults that operators may override. */
 const defaultConfigs = Object.entries({
   'compression.type': 'producer',
   'max.message.bytes': String(8 * 1024 * 1024),
@@ -23,7 +23,7 @@ const defaultConfigs = Object.entries({
 })
 const protection = 'gregor.protected'
 
-/** Asks the active controller, which knows before this broker does. */
+/** Queries the active controller, which learns about a new topic before this broker does. */
 export async function topicExists(node: HttpNode): Promise<boolean> {
   const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor: 1, validateOnly: true })
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_CONTROLLER) {
@@ -56,8 +56,8 @@ function requestCreation(
 }
 
 /**
- * Until this registry first writes to it, `_schemas` is a topic like any other: another registry may run on it, or it may be
- * filled with a copy. From then on it is protected.
+ * Until this registry first writes to it, `_schemas` is an ordinary topic that another registry may use or that may be
+ * filled from a copy. After that, the topic is protected.
  */
 export async function claimTopic(node: HttpNode): Promise<void> {
   const set = node.metadata.image.configOverrides(ConfigResourceType.topic, schemasTopic)
@@ -67,7 +67,7 @@ export async function claimTopic(node: HttpNode): Promise<void> {
     ...defaultConfigs.filter(([name]) => !set.has(name))
   ]
   if (missing.length > 0) await configure(node, missing)
-  // A controller of an earlier version does not know this key. The first change after its upgrade sets it.
+  // A controller from an earlier release does not know this key. The first change after the upgrade sets it.
   if (!set.has(protection)) await configure(node, [[protection, 'true']], ErrorCode.INVALID_CONFIG)
 }
 

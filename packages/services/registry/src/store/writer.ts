@@ -13,26 +13,26 @@ interface Ports extends Time {
   readonly log: SchemasLog
 }
 
-/** A change that has waited longer is refused, since its client has probably given up. */
+/** A change that has been queued for longer is rejected, because its client has probably given up. */
 const QUEUED_MS_MAX = 15_000
-/** A change is decided anew when the topic has grown meanwhile. */
+/** Maximum number of times a change is re-evaluated because the topic has grown in the meantime. */
 const DECISIONS_MAX = 5
 
 const busy = (): Error =>
   errors.timeout('The schema registry is busy with other changes and did not apply this one. Try again.')
 
 /**
- * Decides changes at the leader of `_schemas`, one after the other. An id is never given twice, because each decision knows
- * all records that can come before its own:
- * - It is appended only in the term in which the topic was read. So a broker that was replaced meanwhile writes nothing.
- * - A write that failed may still be committed. So after a failure, and in a new term, a harmless record goes first. When that
- *   is committed, so is everything before it.
+ * Applies changes one at a time on the leader of `_schemas`. An id is never assigned twice, because each decision sees
+ * all records that can precede it:
+ * - A change is appended only in the term in which the topic was read, so a deposed leader writes nothing.
+ * - A failed write may still be committed. After a failure, and in each new term, a no-op record is therefore written
+ *   first. Once it is committed, so is everything before it.
  */
 export class StoreWriter {
   readonly #ports: Ports
   readonly #reader: StoreReader
   readonly #oneAtATime = new Semaphore(1)
-  /** The last write, unless it is in doubt. */
+  /** The last write, unless its outcome is unknown. */
   #settled: { readonly term: Term; readonly end: number } | undefined
 
   constructor(ports: Ports, reader: StoreReader) {
@@ -51,7 +51,7 @@ export class StoreWriter {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)
-        // A request that changes nothing leaves the topic of another registry alone.
+        // A request that changes nothing must not claim another registry's topic.
         if (decision.entries.length === 0) return decision
         await log.claim()
         if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])

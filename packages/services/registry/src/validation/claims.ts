@@ -12,7 +12,7 @@ import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from '@greg
 
 export type Field = 'key' | 'value'
 
-/** What the key or value of a record says about its schema. */
+/** The schema reference in a record's key or value. */
 export class Claim {
   readonly tag: SchemaTag | undefined
   readonly #data: Buffer
@@ -24,17 +24,17 @@ export class Claim {
     this.#header = header
   }
 
-  /** Which message of a Protobuf schema it is, as in `1.0`. */
+  /** The message indexes within a Protobuf schema, such as `1.0`. */
   get messageIndexes(): string | undefined {
     return readPayload('PROTOBUF', this.#data, this.#header)?.indexes?.join('.')
   }
 }
 
-/** A record is read in one turn of the event loop, and millions of empty headers compress to almost nothing. */
+/** Limited because a record is parsed without yielding, and millions of empty headers compress to almost nothing. */
 const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 
-/** The records of an uncompressed batch. Throws a ProtocolError at one that is malformed. */
+/** Iterates over the records of an uncompressed batch. Throws a ProtocolError on a malformed record. */
 export function* recordsIn(batch: Buffer): Generator<SkimmedRecord> {
   const reader = new Reader(batch)
   reader.position = BATCH_HEADER_BYTES
@@ -42,7 +42,7 @@ export function* recordsIn(batch: Buffer): Generator<SkimmedRecord> {
   if (reader.remaining > 0) throw new ProtocolError(ErrorCode.INVALID_RECORD, 'trailing bytes after the last record')
 }
 
-/** Undefined where the field is null: a tombstone has no schema. */
+/** Returns undefined if the field is null, because a tombstone has no schema. */
 export function claimOf(batch: Buffer, record: SkimmedRecord, field: Field): Claim | undefined {
   const start = field === 'key' ? record.keyStart : record.valueStart
   const length = field === 'key' ? record.keyBytes : record.valueBytes

@@ -4,17 +4,19 @@ import { defaultContext } from '../core/subject.ts'
 import type { Registry } from '../registry.ts'
 import type { Claim, Field } from './claims.ts'
 
-/** Says what is wrong with a claim to one schema, if anything. */
+/** Returns the problem with a reference to one schema, if any. */
 export type FieldValidator = (claim: Claim) => string | undefined
 
 export interface FieldRule {
   readonly topic: string
   readonly field: Field
-  /** The name of a Java class. */
+  /** The Java class name of the subject name strategy. */
   readonly strategy: string
 }
 
-/** The judge for all keys or values that name the schema `tag`, by this broker's copy of the registry. */
+/**
+ * Returns the validator for keys or values that refer to the schema `tag`, based on this broker's copy of the registry.
+ */
 export async function validatorOf(
   { store, comparer }: Registry,
   rule: FieldRule,

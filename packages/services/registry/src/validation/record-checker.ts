@@ -16,17 +16,19 @@ import { type FieldRule, type FieldValidator, validatorOf } from './field-rule.t
 interface Ports {
   readonly registry: Registry
   readonly scheduler: Scheduler
-  /** Gives a batch without its compression. It works in a thread, and within the memory for requests. */
+  /** Decompresses a batch in a worker thread, within the request memory limit. */
   readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
 }
 
 const BYTES_PER_YIELD = 64 * 1024
-/** The search ends when it has found this many records at fault. */
+/** Validation stops after finding this many invalid records. */
 const NAMED_MAX = 1000
-/** Batches that are unpacked at a time. Each can be far larger than its request. */
+/** Maximum number of batches decompressed concurrently. Each can be far larger than its request. */
 const UNPACKED_MAX = 2
 
-/** Checks that the records of a batch name schemas that are registered for their topic. It never looks at the payload. */
+/**
+ * Checks that the records of a batch refer to schemas registered for their topic. The payload itself is not validated.
+ */
 export class RecordChecker {
   readonly #ports: Ports
   readonly #unpacked = new Semaphore(UNPACKED_MAX)
@@ -35,7 +37,7 @@ export class RecordChecker {
     this.#ports = ports
   }
 
-  /** Rejects when the registry cannot tell now. */
+  /** Rejects if the registry is currently unable to decide. */
   async check(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
     const sound = validateProduceBatch(batch, { batchBytesMax: Infinity })
     if (!sound.ok) return sound.error
@@ -43,7 +45,7 @@ export class RecordChecker {
     const { state, position } = reader
     const fault = await this.#search(batch, rules)
     if (fault?.recordErrors === undefined) return fault
-    // The producer may have registered its schema at another broker a moment ago.
+    // The producer may have just registered its schema through another broker.
     await reader.catchUp()
     return reader.state === state && reader.position === position ? fault : this.#search(batch, rules)
   }
@@ -92,7 +94,7 @@ export class RecordChecker {
   }
 }
 
-/** Names each record once, even if both its key and its value are at fault. */
+/** Reports each record once, even if both its key and its value are invalid. */
 function faultOf(found: readonly RecordError[]): RecordsFault {
   const recordErrors = found
     .toSorted((a, b) => a.batchIndex - b.batchIndex)

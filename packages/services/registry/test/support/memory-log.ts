@@ -3,12 +3,12 @@ import type { StoreRecord } from '../../src/core/records.ts'
 import type { LoggedRecord } from '../../src/core/state.ts'
 import { isSameTerm, type SchemasLog, type Term, Unavailable } from '../../src/store/schemas-log.ts'
 
-/** `_schemas` in memory. It never wakes a reader that waits, so brokers know only what they have asked for. */
+/** An in-memory `_schemas`. It never wakes a waiting reader, so brokers see only what they explicitly fetch. */
 export class MemoryLog implements SchemasLog {
   records: LoggedRecord[] = []
   current: Term | undefined
   isDown = false
-  /** The next append times out, and is committed together with the one after it. */
+  /** If set, the next append times out and is committed together with the following append. */
   delaysNext = false
   /** Runs once, between a decision and its append. */
   beforeAppend: (() => Promise<unknown>) | undefined
@@ -19,7 +19,7 @@ export class MemoryLog implements SchemasLog {
     this.current = { topicId: 'a', leader, epoch: (this.current?.epoch ?? 0) + 1 }
   }
 
-  /** Writes as a client of the topic. */
+  /** Appends records as an external producer would. */
   add(...records: readonly StoreRecord[]): void {
     if (this.current === undefined) this.elect(1)
     for (const record of records) this.records.push({ ...record, offset: this.#end++, timestamp: 1000 })

@@ -19,13 +19,16 @@ import { MemoryLog } from './memory-log.ts'
 interface Options {
   readonly broker?: number
   readonly headers?: Readonly<Record<string, string>>
-  /** As in 'Write orders' or 'AlterConfigs cluster'. Default: all. */
+  /** Permissions such as 'Write orders' or 'AlterConfigs cluster'. Defaults to all permissions. */
   readonly rights?: readonly string[]
 }
 
 const router = new Router(registryRoutes)
 
-/** The registries of several brokers on one topic, with the real routes but no sockets. Timers fire at once and move the clock. */
+/**
+ * The registries of several brokers sharing one topic, with the real routes but no sockets. Timers fire immediately and
+ * advance the clock.
+ */
 export class Registries {
   readonly log = new MemoryLog()
   readonly warnings: string[] = []
@@ -56,7 +59,10 @@ export class Registries {
     this.#registries.clear()
   }
 
-  /** Sends a line like 'GET /subjects', by default to a broker that does not lead. Gives the body, or only the code of an error. */
+  /**
+   * Sends a request like 'GET /subjects', by default to a broker that is not the leader. Returns the body, or the error
+   * code.
+   */
   readonly ask = async (line: string, json?: unknown, options?: Options): Promise<unknown> => {
     const { status, body } = await this.send(line, json, options)
     if (status === 204) return status
@@ -64,7 +70,7 @@ export class Registries {
     return response.error_code ?? response
   }
 
-  /** Gives the id, or the code of an error. */
+  /** Returns the schema id, or the error code. */
   readonly register = async (subject: string, json: unknown, options?: Options): Promise<number> => {
     const response = await this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, json, options)
     return typeof response === 'number' ? response : (response as { readonly id: number }).id

@@ -9,7 +9,7 @@ import { SameMetadata } from './metadata/same-metadata.ts'
 import { PartitionChecker } from './partitions/partition-checker.ts'
 import { QuorumChecker } from './quorum/quorum-checker.ts'
 
-/** One of each checker, for one run. */
+/** Creates one instance of each checker for a run. */
 export function allCheckers(cluster: ObservedCluster): Checker[] {
   return [
     new QuorumChecker(),

@@ -1,11 +1,11 @@
-/** FNV-1a (Fowler, Noll, Vo) over bytes: short, quick, and good enough to tell what differs by accident. */
+/** FNV-1a (Fowler, Noll, Vo) hash of bytes. It is simple, fast and good enough to detect accidental differences. */
 export function digestOf(bytes: Uint8Array, start = 0x811c9dc5): number {
   let hash = start
   for (let index = 0; index < bytes.length; index++) hash = Math.imul(hash ^ bytes[index]!, 0x01000193)
   return hash >>> 0
 }
 
-/** The same over the code units of a text. */
+/** FNV-1a hash of a string's code units. */
 export function digestOfText(text: string, start = 0x811c9dc5): number {
   let hash = start
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193)

@@ -2,7 +2,9 @@ import { PartitionIndex, TopicId } from '@gregor/base'
 import { parseObject, type TierObject } from '@gregor/tier/core/object-keys'
 import { keyOf } from './partitions/histories.ts'
 
-/** What the key of an object says; undefined = it is no segment. `partitionKey` is that of `keyOf`. */
+/**
+ * Parses an object key, or returns undefined if the object is not a segment. `partitionKey` has the format of `keyOf`.
+ */
 export function segmentOf(key: string): (TierObject & { readonly partitionKey: string }) | undefined {
   const object = parseObject({ key, sizeBytes: Infinity })
   if (object === undefined) return undefined
@@ -10,7 +12,7 @@ export function segmentOf(key: string): (TierObject & { readonly partitionKey: s
   return { ...object, partitionKey: keyOf(TopicId(topicId!), PartitionIndex(Number(partition))) }
 }
 
-/** The first offset from `from` on that none of the objects has. */
+/** Returns the first offset at or after `from` that none of the objects covers. */
 export function coveredFrom(objects: Iterable<TierObject>, from: number): number {
   let end = from
   for (const { baseOffset, endOffset } of [...objects].sort((left, right) => left.baseOffset - right.baseOffset)) {

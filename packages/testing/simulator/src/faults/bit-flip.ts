@@ -14,7 +14,7 @@ import {
 import type { SeededRandom } from '../world/random.ts'
 import { mainDir, spareDir } from '../world/sim-disk.ts'
 
-/** In the paths of logs that are compacted. */
+/** Matches the paths of internal topics, whose logs are compacted. */
 const INTERNAL = '/__'
 
 interface Batch {
@@ -24,10 +24,10 @@ interface Batch {
 }
 
 /**
- * Flips one bit of one batch of the partitions, on the disk of a node that is down; of the last batch too, but never of one
- * that is damaged already: two wrong bits may be taken for a torn write. Not one of the
- * leader epoch, which no checksum covers and the leader mends like any divergence. Nor of an offset where compaction may
- * leave gaps: there a last batch with a wrong one looks like any other.
+ * Flips one bit in one batch on the disk of a stopped node. Any batch can be chosen, including the last, unless it is
+ * already damaged, because two flipped bits may look like a torn write. The leader epoch is never changed, because no
+ * checksum covers it and the leader repairs it like any divergence. Offsets in compacted logs are not changed either,
+ * because gaps are normal there and a wrong offset in the last batch would be undetectable.
  */
 export function damageSomeBatch(disk: MemoryFileSystem, random: SeededRandom): void {
   disk.intercept(undefined)
@@ -77,7 +77,7 @@ async function logFiles(disk: MemoryFileSystem): Promise<string[]> {
   return paths
 }
 
-/** The batches before the first damaged one. The checksum covers neither the magic byte nor the base offset. */
+/** Returns the batches before the first damaged one. The checksum covers neither the magic byte nor the base offset. */
 function goodBatches(path: string, content: Buffer): Batch[] {
   const good: Batch[] = []
   const mayHaveGaps = path.includes(INTERNAL)

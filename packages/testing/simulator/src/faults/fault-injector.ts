@@ -5,7 +5,7 @@ import type { FaultKind, FaultRates } from './rates.ts'
 import { Steps } from './steps.ts'
 import { strike } from './strikes.ts'
 
-/** Brings trouble over a cluster at random moments, and takes it all away again. */
+/** Injects faults into a cluster at random times, and later removes them all. */
 export class FaultInjector {
   readonly struck = new Map<FaultKind, number>()
   readonly steps = new Steps()
@@ -27,7 +27,7 @@ export class FaultInjector {
     for (const [kind, perMinute] of this.#rates) this.#later(kind, 60_000 / perMinute)
   }
 
-  /** Everything works again: power, network, disks, time. */
+  /** Removes all power, network, disk and clock faults. */
   heal(): void {
     this.#cluster.bucket.trouble.clear()
     this.#active = false

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../world/random.ts'
 
-/** Kinds of trouble that a run may have, with how often each happens in a simulated minute. */
+/** The kinds of faults that a run can have, each with its rate per simulated minute. */
 export const faultKinds = [
   'kill',
   'killLeader',
@@ -35,7 +35,7 @@ export const faultKinds = [
 
 export type FaultKind = (typeof faultKinds)[number]
 
-/** Per simulated minute; a kind that is missing does not happen. */
+/** Fault rates per simulated minute. Kinds that are not listed do not occur. */
 export type FaultRates = ReadonlyMap<FaultKind, number>
 
 const most: Record<FaultKind, number> = {
@@ -70,18 +70,18 @@ const most: Record<FaultKind, number> = {
   swapAddresses: 30
 }
 
-/** Of a cluster whose nodes have two log dirs, one of which fails in most of the runs. */
+/** Adds log directory failures, in most runs, for a cluster whose nodes have two log directories. */
 export function withLogDirFailures(faults: FaultRates, random: SeededRandom): FaultRates {
   if (random.chance(0.2)) return faults
   return new Map([...faults, ['logDirFails', random.between(1, most.logDirFails)]])
 }
 
-/** Of a cluster whose processes get too little of their processors now and then. */
+/** Adds faults that occasionally starve processes of CPU time. */
 export function withSlowProcesses(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['slow', random.between(5, most.slow)]])
 }
 
-/** In some runs processes are short of file descriptors now and then. */
+/** In some runs, processes occasionally run out of file descriptors. */
 export function withDescriptorShortages(faults: FaultRates, random: SeededRandom): FaultRates {
   if (random.chance(0.7)) return faults
   return new Map([...faults, ['noDescriptors', random.between(1, most.noDescriptors)]])
@@ -93,17 +93,17 @@ export function withReplicaLinkCuts(faults: FaultRates, random: SeededRandom): F
   return new Map([...faults, ['cutReplicaLink', random.between(10, most.cutReplicaLink)]])
 }
 
-/** Of a cluster where partitions move to other brokers. */
+/** Adds faults for a cluster that reassigns partitions. */
 export function withMoveFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
 }
 
-/** Of a cluster with share groups. */
+/** Adds faults for a cluster with share groups. */
 export function withQueueFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
 }
 
-/** Of a cluster with a bucket. */
+/** Adds faults for a cluster with tiered storage. */
 export function withTierFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   const rates = (['bucketFails', 'strikeTier'] as const).map((kind) => [kind, random.between(5, most[kind])] as const)
   return new Map([...faults, ...rates])
@@ -121,7 +121,7 @@ const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
   'swapAddresses'
 ])
 
-/** Each kind is off in most of the runs. In some, those that are there come thick and fast. */
+/** Each kind of fault is disabled in most runs. Some runs use much higher rates for the enabled kinds. */
 export function drawFaults(random: SeededRandom): FaultRates {
   const rates = new Map<FaultKind, number>()
   const storm = random.chance(0.2) ? 3 : 1

@@ -7,20 +7,23 @@ import { Client } from '../workloads/client/client.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
-/** Calls to a working bucket may take effect this long after their process has ended. */
+/** Calls to a healthy bucket can take effect up to this long after their process has exited. */
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** How often a seed restores its cluster from one backup. Drawn apart, so that other runs are what they would be without this. */
+/**
+ * Returns how often a seed restores its cluster from one backup. Uses a separate generator, so that other runs are
+ * unaffected.
+ */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
 }
 
 /**
- * Backs up all nodes, lets the cluster write a history that is then discarded, and restores the backup. Workloads and checkers see
- * none of that history: to them it is an outage of the whole cluster, and any record of it that they meet later is a violation.
- * The objects that it has uploaded stay in the bucket, and those that it has deleted are put back.
+ * Backs up all nodes, lets the cluster write records that are then discarded, and restores the backup. Workloads and
+ * checkers do not see the discarded history: to them it is a full cluster outage, and any of its records that appears
+ * later is a violation. Objects uploaded in that period stay in the bucket, and deleted objects are put back.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

@@ -3,16 +3,16 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/** Faults that wait for the next time that a client of queues, or a call to the bucket, takes a certain step. */
+/** Faults that trigger the next time a queue client or a bucket call reaches a given step. */
 export class Steps {
   readonly #waiting = new Map<Step, (askedId: number) => void>()
 
-  /** Replaces a fault that still waits for this step. */
+  /** Replaces any fault that is still waiting for this step. */
   atNext(step: Step, act: (askedId: number) => void): void {
     this.#waiting.set(step, act)
   }
 
-  /** The step is taken with that broker. */
+  /** Reports that the step was reached in a request to the broker `askedId`. */
   taken(step: Step, askedId: number): void {
     const act = this.#waiting.get(step)
     this.#waiting.delete(step)

@@ -14,11 +14,11 @@ export interface FaultContext {
   readonly cluster: SimCluster
   readonly random: SeededRandom
   readonly steps: Steps
-  /** Plans a later part of this trouble; it does not happen once the run heals. */
+  /** Schedules a later phase of this fault. It is skipped once the run starts healing. */
   readonly later: (delayMs: number, run: () => void) => void
 }
 
-/** One piece of trouble. False = there was nothing that it could strike. */
+/** Injects one fault. Returns false if there was no suitable target. */
 export function strike(kind: FaultKind, context: FaultContext): boolean {
   const struck = strikes[kind](context)
   if (struck) context.cluster.note(`trouble: ${kind}`)
@@ -79,7 +79,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     const way = random.pick(links)
     if (way === undefined) return false
     cluster.network.cut(...way)
-    // Most last until the leader has given the follower up.
+    // Most cuts last until the leader has removed the follower from the ISR.
     later(random.between(1_500, 6_000), () => cluster.network.heal(...way))
     return true
   },
@@ -123,7 +123,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   diskErrors: (context) =>
     withNode(context, disksAtRisk(context), (node) => {
       node.storage.faults.errors = context.random.chance(0.5) ? 0.02 : 1
-      // The first error that a write in one of two log dirs meets takes that dir offline.
+      // With two log directories, the first write error takes the affected directory offline.
       if (context.cluster.logDirs.includes(spareDir)) node.lostDir = true
       context.later(context.random.skewed(50, 3_000), () => {
         node.storage.faults.errors = 0
@@ -165,10 +165,10 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
         if (replaced) {
           node.powerCut()
           void node.storage.replaceSpare()
-          // A wipe meanwhile may have made it a new node, which has lost nothing yet.
+          // Set this again, because a wipe in the meantime may have reset the flag.
           node.lostDir = true
         }
-        // It is of use only after a restart.
+        // The log directory becomes usable only after a restart.
         if (replaced || random.chance(0.7)) killAndBoot(context, node)
       })
     }),
@@ -216,10 +216,12 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   }
 }
 
-/** Their leaders are the share coordinators, the group coordinators, and those who take dead letters. */
+/**
+ * The leaders of these topics are the share coordinators, the group coordinators and the recipients of dead letters.
+ */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
-/** Clients still reach it, so it goes on as a leader until it learns better. */
+/** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
 function cutOffFromNodes(context: FaultContext, node: SimNode): void {
   const others = context.cluster.nodes.filter((other) => other !== node)
   cutFor(
@@ -228,7 +230,9 @@ function cutOffFromNodes(context: FaultContext, node: SimNode): void {
   )
 }
 
-/** Waits for a partition that moves, and then for any step of the move. Tells who takes part in it, and who decides on it. */
+/**
+ * Waits for a reassignment and then for any step of it. Calls `act` with the participating brokers and the controller.
+ */
 function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => void): void {
   const { cluster, random, later } = context
   const look = (looksLeft: number): void =>
@@ -252,7 +256,7 @@ function controllers({ cluster }: FaultContext): SimNode[] {
   return cluster.nodes.filter((node) => node.running?.controller.isActive === true)
 }
 
-/** Of one topic, or of any. */
+/** Returns the partition leaders of one topic, or of all topics. */
 function leaders(context: FaultContext, topic?: string): SimNode[] {
   const image = up(context)[0]?.running?.controller.image
   const leading = new Set<number>()
@@ -269,8 +273,8 @@ function withNode({ random }: FaultContext, nodes: readonly SimNode[], act: (nod
 }
 
 /**
- * What a node knew may be lost for good on one node of a run only: a second one could take the last copy of something
- * with it, against which no replication helps.
+ * Only one node per run may lose data permanently. A second loss could destroy the last copy of a record, which no
+ * replication protocol can prevent.
  */
 function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boolean {
   const { cluster } = context
@@ -279,14 +283,14 @@ function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boo
   return true
 }
 
-/** A log whose disk failed is not eligible to lead: where another node may lose its disk, none may have such logs. */
+/** A replica on a failed disk is not electable, so if one node may lose its disk, no other node's disk may fail. */
 function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }
 
 /**
- * The process runs for a moment now and then, as on a machine that gets busy: each pause is up to half as long again as the one
- * before.
+ * Lets the process run only in short bursts, as on an increasingly busy machine. Each pause is up to 50% longer than
+ * the previous one.
  */
 function runSlowly({ random, later }: FaultContext, node: SimNode): void {
   const pauseMsMax = random.between(200, 2_500)

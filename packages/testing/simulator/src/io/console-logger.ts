@@ -1,6 +1,6 @@
 import type { Logger } from '@gregor/base'
 
-/** Prints what nodes log, with simulated seconds in front. */
+/** Prints the nodes' log lines, prefixed with the simulated time in seconds. */
 export function consoleLogger(nowMs: () => number, fields: object = {}): Logger {
   const at =
     (level: string) =>

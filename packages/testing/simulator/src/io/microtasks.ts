@@ -1,17 +1,17 @@
 import { setFlagsFromString } from 'node:v8'
 import { avoidNodeAbort } from '@gregor/server/node'
 
-/** Rejections that nobody handled, of the run that is going on. */
+/** Unhandled rejections in the current run. */
 const unhandled: unknown[] = []
 let watching = false
 
 /**
- * Runs all promise reactions that can run, now. Node.js does that when a callback of the event loop has returned; going
- * round the event loop for each simulated event would take most of the time of a run. Does nothing within a reaction.
+ * Synchronously runs all pending microtasks. Node.js does this after each event loop callback, but one loop iteration
+ * per simulated event would dominate the run time. Has no effect when called from a microtask.
  */
 export const drainMicrotasks = microtaskCheckpoint()
 
-/** Runs `task` as a callback of the event loop; rejects with what it throws, and with what no promise reaction handled. */
+/** Runs `task` as an event loop callback. Rejects if the task throws or causes an unhandled rejection. */
 export function inCallback<Value>(task: () => Value): Promise<Value> {
   if (!watching) {
     watching = true

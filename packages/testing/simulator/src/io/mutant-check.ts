@@ -6,7 +6,9 @@ import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
-/** Why mutants cannot be planted, or would fail at once whatever the tests are worth: one message each. */
+/**
+ * Returns one message for each mutant that cannot be planted, or that would fail immediately regardless of the tests.
+ */
 export function mutantProblems(mutants: readonly Mutant[]): string[] {
   const files = compiledCode()
   const problems: string[] = []
@@ -30,7 +32,7 @@ export function mutantProblems(mutants: readonly Mutant[]): string[] {
   }
 }
 
-/** Planted code that cannot be loaded, or names what is not there since something was renamed. */
+/** Finds planted code that cannot be loaded, or that refers to a name that no longer exists. */
 function brokenCode(directory: string): string[] {
   const config = join(directory, 'oxlint.json')
   const rules = { 'no-undef': 'error' }

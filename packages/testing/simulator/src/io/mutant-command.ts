@@ -10,12 +10,12 @@ import { SuiteRunner } from './suite-runner.ts'
 
 const usage = 'npm test -- mutants [--check] [--only NAME]... [--simulate] [--seeds N] [--jobs N]'
 const page = fileURLToPath(new URL('../../../../../docs/reference/mutants.md', import.meta.url))
-/** Real time that one seed may take; it takes a fraction of a second. */
+/** Real-time limit for one seed, which normally takes a fraction of a second. */
 const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
-/** Tries the mutants, and writes the page about them when all were tried. Returns the exit code. */
+/** Tests the mutants, and writes the reference page if all of them were tested. Returns the exit code. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
@@ -40,7 +40,7 @@ async function main(): Promise<number> {
   return results.every(({ outcome }) => outcome === 'caught') ? 0 : 1
 }
 
-/** Says which mutants do not fit the code any more. */
+/** Reports the mutants that no longer match the code. */
 function check(mutants: readonly Mutant[]): number {
   const problems = mutantProblems(mutants)
   for (const problem of problems) console.log(`${problem}\n`)
@@ -52,7 +52,7 @@ function check(mutants: readonly Mutant[]): number {
   return problems.length === 0 ? 0 : 1
 }
 
-/** Results are in the order of the mutants, whoever is done first. */
+/** Results are returned in mutant order, regardless of which finishes first. */
 async function tryAll(
   mutants: readonly Mutant[],
   { tryOne, jobs }: { readonly tryOne: (mutant: Mutant) => Promise<MutantResult>; readonly jobs: number }

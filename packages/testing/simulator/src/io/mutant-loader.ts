@@ -1,10 +1,10 @@
 import type { LoadHook } from 'node:module'
 
-/** What `module.register` gives to the hooks. */
+/** The data that `module.register` passes to the hooks. */
 export interface PlantedCode {
   /** The URL of the compiled file. */
   readonly url: string
-  /** What is loaded in its place. */
+  /** The code to load instead of that file. */
   readonly code: string
 }
 
@@ -14,7 +14,7 @@ export function initialize(data: PlantedCode): void {
   planted = data
 }
 
-/** Loads one file with a bug in it, and all others as they are. */
+/** Loads the mutated version of one file, and all other files unchanged. */
 export const load: LoadHook = async (url, context, nextLoad) => {
   const loaded = await nextLoad(url, context)
   return url === planted?.url ? { ...loaded, source: planted.code } : loaded

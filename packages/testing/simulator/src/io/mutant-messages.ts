@@ -1,16 +1,16 @@
 import type { DrawOptions } from '../run/draw.ts'
 
-/** What a worker is to run: its first argument, as JSON. */
+/** A worker's task, passed as JSON in its first argument. */
 export interface MutantTask {
-  /** Undefined = the code as it is. */
+  /** The mutant to plant, or undefined to run the unmodified code. */
   readonly mutant: string | undefined
-  /** What every seed runs with. */
+  /** Options that apply to every seed. */
   readonly forced: DrawOptions
   readonly firstSeed: number
   readonly lastSeed: number
 }
 
-/** What a worker tells: each seed before and after it runs, and what keeps it from running any. */
+/** Messages from a worker: the start and end of each seed, or an error that prevents it from running. */
 export type MutantProgress =
   | { readonly type: 'begins'; readonly seed: number }
   | { readonly type: 'passed'; readonly seed: number }

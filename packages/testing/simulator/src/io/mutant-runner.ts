@@ -5,25 +5,25 @@ import type { MutantResult } from '../mutants/report.ts'
 import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
 export interface MutantRunOptions {
-  /** Seeds to try, from 1 on. */
+  /** Number of seeds to try, starting at 1. */
   readonly seedsMax: number
-  /** Real time after which a seed counts as hung. */
+  /** Real time after which a seed is considered hung. */
   readonly seedMsMax: number
 }
 
-/** How a worker ended. */
+/** How a worker exited. */
 type End =
   | { readonly kind: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }
   | { readonly kind: 'passed' }
   | { readonly kind: 'hung'; readonly seed: number }
 
-/** A mutant that hangs this often is given up. */
+/** A mutant is abandoned after this many hangs. */
 const HANGS_MAX = 3
 
-/** Tries mutants in processes of their own. */
+/** Tests each mutant in a separate process. */
 export class MutantRunner {
   readonly #options: MutantRunOptions
-  /** Whether a seed passes without any mutant: it only tells of a mutant if so. */
+  /** Whether each seed passes without a mutant. Only such seeds can catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   constructor(options: MutantRunOptions) {
@@ -62,7 +62,7 @@ export class MutantRunner {
     return passes
   }
 
-  /** One worker, from its start to its end. */
+  /** Runs one worker until it exits. */
   #run(order: MutantTask): Promise<End> {
     const { seedMsMax } = this.#options
     const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(order)])

@@ -17,7 +17,7 @@ try {
   notify({ type: 'unusable', message: error instanceof Error ? (error.stack ?? error.message) : String(error) })
 }
 
-/** The file with the bug is loaded once here, so that one that cannot be loaded shows before any seed runs. */
+/** Loads the mutated file up front, so that a load error is reported before any seed runs. */
 async function plantMutant(): Promise<void> {
   const mutant = allMutants.find(({ name }) => name === order.mutant)
   if (order.mutant === undefined) return
@@ -44,7 +44,7 @@ function failed(invariant: string, message: string): MutantProgress {
   return { type: 'failed', seed, invariant, message }
 }
 
-/** After a failure nothing more is run. */
+/** The worker exits after reporting a failure. */
 function notify(news: MutantProgress): void {
   const last = news.type === 'failed' || news.type === 'unusable'
   process.send?.(news, () => {

@@ -1,13 +1,13 @@
-/** What a worker is asked to run. */
+/** The task for a worker. */
 export interface SeedTask {
   readonly seed: number
-  /** With share groups, whatever the seed draws. */
+  /** Use share groups regardless of the seed. */
   readonly queues: boolean
-  /** With a bucket, likewise. */
+  /** Use tiered storage regardless of the seed. */
   readonly tier: boolean
 }
 
-/** What came of it. */
+/** The result of running one seed. */
 export interface SeedResult {
   readonly seed: number
   readonly failure: { readonly invariant: string; readonly message: string } | undefined

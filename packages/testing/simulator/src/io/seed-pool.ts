@@ -2,13 +2,13 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { SeedResult, SeedTask } from './seed-messages.ts'
 
-/** A seed that takes longer is stuck: most take a second, and many times that while other work has the processors. */
+/** A seed that takes longer is considered stuck. Most take a second, but much longer on a busy machine. */
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
-/** Runs leave short-lived objects by the million: a larger nursery spares a tenth of the time. */
+/** Runs allocate millions of short-lived objects, so a larger young generation saves 10% of the time. */
 const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
 
-/** Runs the seeds that `next` gives, until it gives none, in `jobs` processes. */
+/** Runs the seeds returned by `next` in `jobs` processes, until there are no more. */
 export async function runSeeds(options: {
   readonly jobs: number
   readonly next: () => SeedTask | undefined
@@ -33,7 +33,7 @@ async function runOne({
   child.kill('SIGKILL')
 }
 
-/** A worker that ends or hangs gives a failure too. */
+/** A worker that exits or hangs is also reported as a failure. */
 function ask(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
   return new Promise((resolve) => {
     const end = (result: SeedResult): void => {

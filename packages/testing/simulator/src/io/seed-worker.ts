@@ -1,10 +1,10 @@
 import { runSeed } from '../run/run-seed.ts'
 import type { SeedTask, SeedResult } from './seed-messages.ts'
 
-/** One in so many seeds runs twice: both must have the same trace. */
+/** One in this many seeds runs twice, to verify that both runs produce the same trace. */
 const REPEAT_EVERY = 50
 
-// The parent is gone.
+// Exit if the parent process dies.
 process.on('disconnect', () => process.exit(1))
 process.on('message', (task: SeedTask) => {
   void work(task)

@@ -8,7 +8,7 @@ import type { MutantResult } from '../mutants/report.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
 const jest = join(root, 'node_modules/jest/bin/jest.js')
-/** Real time that a test file may take. */
+/** Real-time limit for one test file. */
 const SUITE_MS_MAX = 300_000
 
 /** The part of jest's JSON report that is read here. */
@@ -20,9 +20,9 @@ interface JestReport {
   }[]
 }
 
-/** Tries mutants against a test file of their package, which then runs over the compiled code with the bug in it. */
+/** Tests a mutant by running one of its package's test files against the mutated compiled code. */
 export class SuiteRunner {
-  /** Whether a test file passes without any mutant: it only tells of a mutant if so. */
+  /** Whether each test file passes without a mutant. Only such files can catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   /** Runs the mutant's test file. */
@@ -41,7 +41,7 @@ export class SuiteRunner {
     return passes
   }
 
-  /** The full name of the first test that fails; undefined when all pass. */
+  /** Returns the full name of the first failing test, or undefined if all pass. */
   async #failedTest(order: SuiteTask): Promise<string | undefined> {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-mutant-'))
     try {
@@ -58,7 +58,7 @@ export class SuiteRunner {
 }
 
 interface SuiteTask {
-  /** The test file, from the project's root on. */
+  /** The test file, relative to the project root. */
   readonly suite: string
   readonly mutant: Mutant | undefined
 }
@@ -77,7 +77,7 @@ async function runJest(order: SuiteTask, directory: string): Promise<JestReport>
   return JSON.parse(text) as JestReport
 }
 
-/** Tests are the sources; what they test is the compiled code, for mutants are written for that. */
+/** Tests run from source but import the compiled code, because mutants are written against the compiled code. */
 function jestConfig({ suite, mutant }: SuiteTask): object {
   const packageDirectory = suite.slice(0, suite.indexOf('/test/'))
   const swc = { jsc: { parser: { syntax: 'typescript' }, target: 'es2023' }, module: { type: 'es6' } }
@@ -86,7 +86,7 @@ function jestConfig({ suite, mutant }: SuiteTask): object {
     testEnvironment: 'node',
     extensionsToTreatAsEsm: ['.ts'],
     testMatch: [`<rootDir>/${suite}`],
-    // Builds of other commits have packages of the same names.
+    // Builds of other commits contain packages with the same names.
     modulePathIgnorePatterns: ['<rootDir>/.tmp'],
     moduleNameMapper: { [String.raw`^(?:\.\./)+src/(.*)\.ts$`]: `<rootDir>/${packageDirectory}/dist/$1.js` },
     transform: { ...(mutant && planting(mutant)), [String.raw`^.+\.ts$`]: ['@swc/jest', swc] },

@@ -1,9 +1,9 @@
-/** What a jest configuration gives to this transformer. */
+/** The options that the jest configuration passes to this transformer. */
 export interface SuiteTransformOptions {
   readonly transformerConfig: { readonly code: string }
 }
 
-/** A transformer of jest for the one compiled file that a mutant changes. */
+/** A jest transformer for the one compiled file that a mutant changes. */
 const suiteTransformer = {
   process: (_source: string, _path: string, { transformerConfig }: SuiteTransformOptions) => ({
     code: transformerConfig.code

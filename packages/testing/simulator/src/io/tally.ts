@@ -1,6 +1,6 @@
 import type { SeedResult } from './seed-messages.ts'
 
-/** What a range of seeds came to. */
+/** Accumulates the results of a range of seeds. */
 export class Tally {
   seeds = 0
   failures = 0

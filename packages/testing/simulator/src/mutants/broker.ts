@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What clients meet first, and how the parts are put together. */
+/** Bugs in request handling and in the wiring between components. */
 export const brokerMutants: readonly Mutant[] = [
   {
     name: 'produce-acks-all-is-one',

@@ -1,15 +1,15 @@
-/** A piece of code that is neither space nor comment. */
+/** A token of code, excluding whitespace and comments. */
 export interface Token {
   readonly text: string
   readonly start: number
   readonly end: number
-  /** A name that somebody chose, and may change: no keyword and no literal. */
+  /** Whether the token is an identifier that may be renamed, as opposed to a keyword or literal. */
   readonly isName: boolean
 }
 
 const skipped = /\s+|\/\/.*|\/\*[^]*?\*\//u
 const quoted = /'(?:[^'\\\n]|\\[^])*'|"(?:[^"\\\n]|\\[^])*"|`(?:[^`\\]|\\[^])*`/u
-/** A slash begins a pattern where an operand may begin. */
+/** A slash starts a regular expression wherever an operand is expected. */
 const pattern = /(?<=(?:[(,=:[!&|?{};>]|\breturn)\s*)\/(?:[^/\\\n[]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\/\w*/u
 const word = /#?[\p{ID_Start}$_][\p{ID_Continue}$]*/u
 const literals = `${quoted.source}|${pattern.source}`
@@ -23,7 +23,7 @@ const keywords = new Set(
   ).split(' ')
 )
 
-/** Compiled code in its pieces. A template is one piece up to a template within it. */
+/** Tokenizes compiled code. A template literal is a single token up to any nested template. */
 export function tokensOf(code: string): Token[] {
   const tokens: Token[] = []
   for (const { index, 0: text, groups } of code.matchAll(tokenPattern)) {

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Consumer groups of KIP-848, and static members. */
+/** Bugs in KIP-848 consumer groups and static membership. */
 export const consumerGroupMutants: readonly Mutant[] = [
   {
     name: 'consumer-commit-ignores-epoch',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** The driver of the quorum's member: disk, messages and state machine around the core. */
+/** Bugs in the Raft driver, which connects the core to the disk, the network and the state machine. */
 export const controllerRaftMutants: readonly Mutant[] = [
   {
     name: 'driver-sends-before-write',

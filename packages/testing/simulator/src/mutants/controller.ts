@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What the controller decides: leaders, in-sync replicas, registrations. */
+/** Bugs in the controller's decisions about leaders, in-sync replicas and broker registration. */
 export const controllerMutants: readonly Mutant[] = [
   {
     name: 'controller-takes-stale-incarnation',

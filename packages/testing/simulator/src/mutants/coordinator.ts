@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Consumer groups and their offsets. */
+/** Bugs in consumer groups and their offsets. */
 export const coordinatorMutants: readonly Mutant[] = [
   {
     name: 'commit-acked-when-refused',

@@ -1,6 +1,6 @@
 import type { Token } from './code-tokens.ts'
 
-/** A function, a method, a constant or a field: its tokens from its name up to, and without, `end`. */
+/** A function, method, constant or field, as the token range from its name up to but excluding `end`. */
 export interface Declaration {
   readonly name: string
   readonly start: number
@@ -13,7 +13,7 @@ const closingOf = new Map([
   ['{', '}']
 ])
 
-/** What is declared in a file, whatever it is nested in, in the order of its beginnings. */
+/** Returns all declarations in a file, at any nesting level, ordered by start position. */
 export function declarationsOf(tokens: readonly Token[]): Declaration[] {
   const partners = partnersOf(tokens)
   const declarations: Declaration[] = []
@@ -25,7 +25,7 @@ export function declarationsOf(tokens: readonly Token[]): Declaration[] {
   return declarations
 }
 
-/** `name(…) { … }`: a function or a method. */
+/** Finds the end of a function or method of the form `name(…) { … }`. */
 function functionEnd(tokens: readonly Token[], partners: Partners, start: number): number | undefined {
   const parametersEnd = tokens[start + 1]?.text === '(' ? partners.get(start + 1) : undefined
   if (parametersEnd === undefined || tokens[parametersEnd + 1]?.text !== '{') return undefined
@@ -35,7 +35,7 @@ function functionEnd(tokens: readonly Token[], partners: Partners, start: number
 
 const beforeValues = new Set(['const', ';', '{', '}'])
 
-/** `const name = …`, or a field of a class. */
+/** Finds the end of `const name = …` or of a class field. */
 function valueEnd(tokens: readonly Token[], partners: Partners, start: number): number | undefined {
   if (!beforeValues.has(tokens[start - 1]?.text ?? '') || tokens[start + 1]?.text !== '=') return undefined
   let end = start + 2
@@ -45,7 +45,7 @@ function valueEnd(tokens: readonly Token[], partners: Partners, start: number): 
 
 type Partners = ReadonlyMap<number, number>
 
-/** The closing bracket of each opening one. */
+/** Maps each opening bracket to its closing bracket. */
 function partnersOf(tokens: readonly Token[]): Partners {
   const partners = new Map<number, number>()
   const open: { readonly at: number; readonly closing: string }[] = []

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** How long others may be silent. */
+/** Bugs in the failure detector's timeouts. */
 export const failureDetectorMutants: readonly Mutant[] = [
   {
     name: 'detector-knows-no-slow-peers',

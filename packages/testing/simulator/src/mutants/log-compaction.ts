@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What compaction leaves of a log. */
+/** Bugs in log compaction. */
 export const logCompactionMutants: readonly Mutant[] = [
   {
     name: 'compaction-drops-newest',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** The journal that makes the batches of many logs durable at once. */
+/** Bugs in the journal, which makes batches from many logs durable with one sync. */
 export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-not-synced',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What a log is after a crash, and what it remembers of producers. */
+/** Bugs in crash recovery and producer state. */
 export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'recovery-skipped',

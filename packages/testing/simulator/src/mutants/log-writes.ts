@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** How a log gets to the disk, and what counts as flushed. */
+/** Bugs in writing and flushing logs. */
 export const logWriteMutants: readonly Mutant[] = [
   {
     name: 'log-flush-without-sync',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What becomes of replicas while partitions move to other brokers. */
+/** Bugs in partition reassignment. */
 export const moveMutants: readonly Mutant[] = [
   {
     name: 'move-ends-before-copy',

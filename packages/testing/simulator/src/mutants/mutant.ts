@@ -1,38 +1,38 @@
 /**
- * A planted bug, to find out whether the simulator finds it: one small change of the compiled code, which is applied
- * while a process that was started for it loads the code. The product itself knows nothing of mutants.
+ * A planted bug that tests whether the simulator can find it. It is a small change to the compiled code, applied while
+ * a dedicated process loads that code. The production code has no knowledge of mutants.
  */
 export interface Mutant {
-  /** Unique; in kebab-case, the package's area first. */
+  /** A unique kebab-case name that starts with the area of the code. */
   readonly name: string
-  /** The function, method, constant or field that gets the bug, in whatever file of whatever package it is. */
+  /** The name of the function, method, constant or field to change. It can be in any file of any package. */
   readonly in: string
-  /** What is replaced there, as the compiler writes it. The names in it may have changed since: see plant.ts. */
+  /** The compiled code to replace. Identifiers in it may have been renamed since (see plant.ts). */
   readonly find: string
   readonly replace: string
-  /** What is wrong then, in one sentence. */
+  /** A one-sentence description of the resulting bug. */
   readonly breaks: string
-  /** The known bug that it plants again, by its code in docs/reference/codes.md. */
+  /** The code of the known bug that this mutant reintroduces, from docs/reference/codes.md. */
   readonly bug?: string
-  /** The invariants that may show it, by their codes in docs/reference/codes.md. */
+  /** The codes of the invariants that may detect the bug, from docs/reference/codes.md. */
   readonly violates: readonly string[]
-  /** Only share groups meet it: every seed runs with them. */
+  /** Set if the bug affects only share groups, so that every seed uses them. */
   readonly queues?: true
-  /** Only tiered topics meet it: every seed runs with a bucket. */
+  /** Set if the bug affects only tiered topics, so that every seed uses tiered storage. */
   readonly tier?: true
-  /** Set when the simulator hardly ever meets it. Undefined = the simulator must find it. */
+  /** Set if the simulator rarely triggers the bug. Otherwise the simulator must find it. */
   readonly outside?: Outside
 }
 
-/** A bug that the simulator leaves to a test file. */
+/** Describes a bug that a test file must catch instead of the simulator. */
 interface Outside {
-  /** The file that must fail with the bug in the code of its package, from the project's root on. */
+  /** The test file that must fail when the bug is planted, relative to the project root. */
   readonly suite: string
-  /** What it would take for the simulator to find it, in one sentence. */
+  /** One sentence that explains why the simulator rarely finds the bug. */
   readonly why: string
 }
 
-/** The mutant cannot be planted: the code has changed since it was written. */
+/** Thrown if a mutant cannot be planted because the code has changed since it was written. */
 export class MutantError extends Error {
   override readonly name = 'MutantError'
 }

@@ -7,25 +7,25 @@ export interface CodeFile {
   readonly code: string
 }
 
-/** Where the text of a mutant is, or something of the same shape. */
+/** A location where the code has the same structure as the mutant's `find` text. */
 interface Match {
   readonly file: CodeFile
   readonly start: number
   readonly end: number
-  /** The innermost function around it. */
+  /** The innermost enclosing function. */
   readonly within: string
-  /** What the names of the mutant's text are called here. */
+  /** Maps the identifiers in the mutant's text to their names at this location. */
   readonly names: ReadonlyMap<string, string>
-  /** How many of them are still called the same. */
+  /** Number of identifiers whose name is unchanged. */
   readonly kept: number
 }
 
 /**
- * The file that a mutant changes, with the bug in it.
+ * Returns the mutated version of the file that a mutant targets.
  *
- * A mutant survives most changes of the code around it: its function may move to another file, its text may be formatted
- * anew, and up to half of the names in it may be others, each the same one throughout; they are put into the replacement
- * too. Of several such places in the function the one that kept the most names is taken, and it must be one.
+ * A mutant survives most refactoring: its function may move to another file, the code may be reformatted, and up to
+ * half of its identifiers may be consistently renamed, in which case the replacement is renamed too. If there are
+ * several matches, the one with the most unchanged identifiers is used, and it must be unique.
  */
 export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
   const matches = matchesOf(mutant, files, mutant.in)
@@ -36,7 +36,7 @@ export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
   return { path: file.path, code: file.code.slice(0, start) + renamed(mutant.replace, names) + file.code.slice(end) }
 }
 
-/** All places of a mutant's text, in the functions of one name or in any. */
+/** Returns all matches of a mutant's text, either in functions with the given name or in all functions. */
 function matchesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): Match[] {
   const wanted = tokensOf(find)
   const names = wanted.filter(({ isName }) => isName).length
@@ -70,7 +70,7 @@ interface ParsedFile {
 
 const parsedFiles = new WeakMap<CodeFile, ParsedFile>()
 
-/** The pieces of a file, found once for all mutants. */
+/** Tokenizes a file, caching the result for all mutants. */
 function parsed(file: CodeFile): ParsedFile {
   const known = parsedFiles.get(file)
   if (known !== undefined) return known
@@ -84,7 +84,7 @@ function declares(file: CodeFile, name: string): boolean {
   return file.code.includes(name) && parsed(file).declarations.some((declaration) => declaration.name === name)
 }
 
-/** Whether the same code is at a place, under whatever names. */
+/** Checks whether the same code is at this position, allowing for renamed identifiers. */
 function matched(
   wanted: readonly Token[],
   tokens: readonly Token[],
@@ -102,7 +102,7 @@ function matched(
   return { names, kept }
 }
 
-/** Code with other names. */
+/** Applies the renames to a piece of code. */
 function renamed(code: string, names: ReadonlyMap<string, string>): string {
   let result = ''
   let copied = 0
@@ -115,7 +115,7 @@ function renamed(code: string, names: ReadonlyMap<string, string>): string {
   return result + code.slice(copied)
 }
 
-/** Says which function is gone or changed, and where its text is now. */
+/** Explains which function was removed or changed, and where similar code is now. */
 function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): string {
   const { name, in: where, find } = mutant
   const problem = others > 0 ? `occurs ${others + 1} times in` : 'does not occur in'

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Who belongs to the quorum: its beginning, and members that lost their disk. */
+/** Bugs in quorum membership: bootstrapping, and members that have lost their disk. */
 export const quorumMembershipMutants: readonly Mutant[] = [
   {
     name: 'raft-two-membership-changes',

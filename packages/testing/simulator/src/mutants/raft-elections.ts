@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Who may lead: votes, quorums and terms. */
+/** Bugs in Raft elections: votes, quorums and terms. */
 export const raftElectionMutants: readonly Mutant[] = [
   {
     name: 'raft-vote-reply-before-durable',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** The log of the quorum: what is appended, truncated, acknowledged and committed. */
+/** Bugs in appending, truncating, acknowledging and committing Raft entries. */
 export const raftReplicationMutants: readonly Mutant[] = [
   {
     name: 'raft-append-acked-before-durable',

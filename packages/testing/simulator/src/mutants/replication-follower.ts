@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** How a follower's log comes to equal the leader's. */
+/** Bugs in how a follower reconciles its log with the leader's. */
 export const replicationFollowerMutants: readonly Mutant[] = [
   {
     name: 'follower-hw-is-log-end',

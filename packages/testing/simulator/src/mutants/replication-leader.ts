@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What a leader takes for committed, and whom it takes for in sync. */
+/** Bugs in the leader's high watermark and ISR tracking. */
 export const replicationLeaderMutants: readonly Mutant[] = [
   {
     name: 'leader-hw-off-by-one',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What producers and consumers are told. */
+/** Bugs in the responses to producers and consumers. */
 export const replicationRequestMutants: readonly Mutant[] = [
   {
     name: 'append-acks-by-leader-alone',

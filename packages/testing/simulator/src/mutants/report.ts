@@ -1,18 +1,21 @@
 import type { Mutant } from './mutant.ts'
 
-/** What came of one mutant. */
+/** The result of testing one mutant. */
 export interface MutantResult {
   readonly mutant: Mutant
-  /** 'hung': several seeds came to no end in real time, which nobody would wait for. */
+  /** 'hung' means that several seeds exceeded the real-time limit. */
   readonly outcome: 'caught' | 'missed' | 'hung'
-  /** Seeds that were run, the one that caught it included. Undefined = a test file was run, not the simulator. */
+  /**
+   * Number of seeds run, including the one that caught the mutant. Undefined if a test file was run instead of the
+   * simulator.
+   */
   readonly seeds: number | undefined
-  /** What showed it when it was caught: an invariant's name or that of an error, or a test's. */
+  /** The name of the invariant, error or test that caught the mutant. */
   readonly foundBy: string | undefined
   readonly message: string | undefined
 }
 
-/** The page about a run over all mutants. */
+/** Renders the reference page from the results of all mutants. */
 export function mutantsPage(results: readonly MutantResult[], options: { readonly seedsMax: number }): string {
   const { simulated, elsewhere } = bySearcher(results)
   return [
@@ -44,7 +47,7 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
   ].join('\n')
 }
 
-/** How many were caught, and how fast. */
+/** Summarizes how many mutants were caught, and after how many seeds. */
 export function summary(results: readonly MutantResult[], { seedsMax }: { readonly seedsMax: number }): string {
   const { simulated, elsewhere } = bySearcher(results)
   const parts = []
@@ -66,7 +69,7 @@ function simulatedSummary(results: readonly MutantResult[], seedsMax: number): s
   )
 }
 
-/** What is said of one mutant when it is done. */
+/** Formats the progress line for a finished mutant. */
 export function resultLine({ mutant, outcome, seeds, foundBy, message }: MutantResult): string {
   const where = seeds === undefined ? message : `${seeds} seeds`
   if (outcome !== 'caught') return `${mutant.name}: ${outcome} after ${where}`
@@ -101,7 +104,7 @@ function elsewhereRow(result: MutantResult): string {
 const escaped = (text: string): string => text.replaceAll('|', '\\|')
 const firstLine = (text = ''): string => text.split('\n')[0]!.slice(0, 300)
 
-/** The middle of ascending numbers; of two middles the greater. */
+/** Returns the median of sorted numbers, or the higher of the two middle values. */
 function median(ascending: readonly number[]): number {
   return ascending[Math.floor(ascending.length / 2)] ?? 0
 }

@@ -115,5 +115,5 @@ const mutants: readonly Mutant[] = [
   }
 ]
 
-/** Share groups: the leaders of partitions, and the share coordinator. */
+/** Bugs in share groups, on partition leaders and in the share coordinator. */
 export const shareGroupMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, queues: true }))

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** What is uploaded to the bucket, and deleted there and on the brokers. */
+/** Bugs in uploading segments, and in deleting them from the bucket and from brokers. */
 export const tierMutants: readonly Mutant[] = [
   {
     name: 'tier-end-told-before-upload',

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-/** Transactions, from the coordinator to the readers of committed data. */
+/** Bugs in transactions, from the coordinator to read_committed consumers. */
 export const transactionMutants: readonly Mutant[] = [
   {
     name: 'transaction-marker-of-other-outcome',

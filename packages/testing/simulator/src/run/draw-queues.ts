@@ -4,22 +4,22 @@ import type { Backoff, GroupSettings, QueueSettings } from '../workloads/queues/
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
-/** Clocks that are minutes apart would let every job be due, or expired, for one leader and not for the next. */
+/** With clocks that are minutes apart, every job could be due or expired on one leader but not on the next. */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
-/** Drawn apart, so that runs without queues are what they would be without this. */
+/** Uses a separate generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
 /**
- * The same cluster with share groups in the place of consumer groups and their transactions. Its trouble lasts longer, because
- * no lock is shorter than a second.
+ * Replaces the consumer groups and transactions of a run with share groups. The fault phase is longer, because locks
+ * last at least a second.
  */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000
   return {
     ...draw,
-    // Most faults should meet groups at work, and not the creation of their state.
+    // Most faults should hit active groups rather than the creation of their state.
     warmUpMs: random.chance(0.8) ? 1_200 : 0,
     safetyMs,
     queues: drawQueues(random, safetyMs),

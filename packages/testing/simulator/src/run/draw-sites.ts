@@ -2,7 +2,10 @@ import { withReplicaLinkCuts } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Distance, Draw } from './drawn.ts'
 
-/** In one run of five, one or two nodes are far from the others. In one of ten, links between replicas are cut. */
+/**
+ * In one run in five, one or two nodes have high latency to the others. In one run in ten, links between replicas are
+ * cut.
+ */
 export function withDistances(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x517e)
   const faults = withReplicaLinkCuts(draw.faults, random)
@@ -14,8 +17,9 @@ export function withDistances(draw: Draw, seed: number): Draw {
 export const hasSteadyLoad = (seed: number): boolean => new SeededRandom(seed ^ 0x57ead).chance(0.05)
 
 /**
- * One partition whose producers never pause for as long as a round trip to the one far node, while links between its replicas
- * are cut in one direction. Everything else is quick and works, so the cuts last long enough to change the ISR.
+ * Uses one partition whose producers never pause for as long as a round trip to the single distant node, while links
+ * between its replicas are cut in one direction. Everything else is fast and healthy, so the cuts last long enough to
+ * change the ISR.
  */
 export function withSteadyLoad(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x57eae)

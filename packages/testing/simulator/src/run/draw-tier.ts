@@ -3,10 +3,10 @@ import { SeededRandom } from '../world/random.ts'
 import { bucketSettings } from '../world/sim-bucket.ts'
 import type { Draw } from './drawn.ts'
 
-/** Drawn apart, so that runs without a tier are what they would be without this. */
+/** Uses a separate generator, so that runs without tiered storage are unaffected. */
 export const hasTier = (seed: number): boolean => new SeededRandom(seed ^ 0x405).chance(0.12)
 
-/** The same cluster with a bucket. Records of all its topics stay on the brokers for less than a second. */
+/** Adds tiered storage to a run. All topics keep records locally for less than a second. */
 export function withTier(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1023)
   const settings = {
@@ -21,7 +21,7 @@ export function withTier(draw: Draw, seed: number): Draw {
     ...draw,
     shape: { topics },
     topicConfigs: drawConfigs(random),
-    // Most faults should meet partitions that have records in both tiers.
+    // Most faults should hit partitions that have records in both tiers.
     warmUpMs: Math.max(draw.warmUpMs, random.chance(0.7) ? 600 : 0),
     faults: withTierFaults(draw.faults, random),
     properties: [...draw.properties, ...Object.entries(settings).map(([key, value]) => `${key}=${value}`)]

@@ -22,13 +22,16 @@ import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
 
 export interface DrawOptions {
-  /** The run has share groups, whether or not its seed draws them. */
+  /** Use share groups regardless of the seed. */
   readonly queues?: boolean
-  /** The run has a bucket, likewise. */
+  /** Use tiered storage regardless of the seed. */
   readonly tier?: boolean
 }
 
-/** Draws a run: most seeds have few kinds of trouble, so that each kind meets a cluster that otherwise works. */
+/**
+ * Generates a run's parameters. Most seeds enable only a few kinds of faults, so that each kind hits an otherwise
+ * healthy cluster.
+ */
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)
@@ -40,18 +43,18 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
-/** The same cluster where everything works, but processes are slow now and then, for long enough that others would notice. */
+/** Replaces a run's faults with occasional process slowdowns that last long enough for other nodes to notice. */
 function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)
-  // Shorter ones are the user's word that slow brokers are to be fenced.
+  // Shorter timeouts would mean that the operator wants slow brokers to be fenced.
   const properties = [...draw.properties, 'broker.session.timeout.ms=9000', 'broker.heartbeat.interval.ms=300']
   return { ...draw, calm: true, network, faults, properties, safetyMs: 8_000, moves: undefined }
 }
 
 function drawFaultyRun(seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5eed)
-  // Of its own, so that a run with one log dir is what it would be without this.
+  // A separate generator, so that runs with one log directory are unaffected.
   const dirsRandom = new SeededRandom(seed ^ 0xd125)
   const twoDirs = dirsRandom.chance(0.25)
   const groups = drawGroups(seed)
@@ -87,13 +90,13 @@ function drawFaultyRun(seed: number): Draw {
   return { ...draw, faults, moves: { intervalMs, disksAtRisk } }
 }
 
-/** Most clusters have as many nodes as replicas. Where partitions move, most have more. */
+/** Most clusters have as many nodes as replicas. Runs with reassignments usually have more. */
 function drawNodeCount(random: SeededRandom, moves: boolean): number {
   const drawn = random.chance(0.8) ? 3 : random.chance(0.4) ? 4 : 5
   return moves && drawn === 3 && random.chance(0.8) ? 4 : drawn
 }
 
-/** Drawn apart, so that runs where nothing moves are what they would be without this. */
+/** Uses a separate generator, so that runs without reassignments are unaffected. */
 function drawMovesInterval(seed: number): number | undefined {
   const random = new SeededRandom(seed ^ 0x30f5)
   return random.chance(0.12) ? random.pick([50, 150, 500]) : undefined
@@ -109,7 +112,7 @@ function drawShape(random: SeededRandom, nodeCount: number): WorkloadShape {
   return { topics }
 }
 
-/** Drawn apart, so that what a run is otherwise does not depend on it. */
+/** Uses a separate generator, so that the other parameters of a run are unaffected. */
 function drawTransactions(seed: number): WorkloadShape | undefined {
   const random = new SeededRandom(seed ^ 0x7a25)
   if (random.chance(0.5)) return undefined
@@ -121,7 +124,7 @@ function drawTransactions(seed: number): WorkloadShape | undefined {
   }
 }
 
-/** Most runs have groups of one protocol, some of both. */
+/** Most runs use one group protocol, and some use both. */
 function drawGroups(seed: number): Draw['groups'] {
   const random = new SeededRandom(seed ^ 0x6209)
   const classic = random.chance(0.6)
@@ -139,7 +142,7 @@ function groupProperties({ consumer }: Draw['groups']): string[] {
   ]
 }
 
-/** In some runs, readers read from followers. */
+/** In some runs, consumers fetch from followers. */
 function drawSelector(seed: number): string[] {
   const random = new SeededRandom(seed ^ 0x392)
   return random.chance(0.4) ? [`replica.selector.class=${rackAwareSelector}`] : []
@@ -192,7 +195,7 @@ function drawProperties(random: SeededRandom, nodeCount: number): string[] {
     `offsets.topic.replication.factor=${replicas}`,
     `offsets.topic.segment.bytes=${pick([2_048, 4_096, 1 << 20])}`,
     `min.insync.replicas=${MIN_INSYNC_REPLICAS_DEFAULT}`,
-    // Clocks of brokers jump by years.
+    // Broker clocks can jump by years in the simulation.
     'log.message.timestamp.before.max.ms=9007199254740991',
     'log.message.timestamp.after.max.ms=9007199254740991',
     'group.initial.rebalance.delay.ms=0',

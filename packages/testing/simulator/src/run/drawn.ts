@@ -4,29 +4,29 @@ import type { NetworkProfile } from '../world/network.ts'
 import type { DiskProfile } from '../world/sim-disk.ts'
 import type { ClockError } from '../world/sim-process.ts'
 
-/** Two nodes between which all messages take longer. */
+/** A pair of nodes with extra latency between them. */
 export interface Distance {
   readonly nodes: readonly [number, number]
   readonly oneWayMs: number
 }
 
-/** Everything that is decided before a run begins. */
+/** All parameters that are chosen before a run starts. */
 export interface Draw extends WorkloadDraw {
-  /** The voters, which all start at the beginning. */
+  /** The number of voters, all of which start at the beginning of the run. */
   readonly nodeCount: number
-  /** One more broker, which is no voter, starts this long after the faults have begun; undefined = none does. */
+  /** If set, an additional non-voting broker starts this long after the faults begin. */
   readonly addedAfterMs?: number
   readonly distances?: readonly Distance[]
   readonly network: NetworkProfile
   readonly disk: DiskProfile
   readonly faults: FaultRates
-  /** No trouble but slow processes. */
+  /** Whether slow processes are the only fault. */
   readonly calm: boolean
-  /** Simulated time in which clients work before the faults begin. */
+  /** Simulated time during which clients run before the faults begin. */
   readonly warmUpMs: number
-  /** How often the cluster is restored from a backup, after the warm-up. Undefined = never. */
+  /** How often the cluster is restored from a backup after the warm-up. Undefined means never. */
   readonly restores?: number
-  /** Simulated time with faults. */
+  /** Simulated duration of the fault phase. */
   readonly safetyMs: number
   readonly properties: readonly string[]
   readonly clockErrors: readonly ClockError[]

@@ -14,37 +14,37 @@ import { type DrawOptions, drawRun } from './draw.ts'
 import type { Draw } from './drawn.ts'
 
 export interface RunOptions extends DrawOptions {
-  /** Gets every line of the trace. */
+  /** Receives every line of the trace. */
   readonly onTrace?: (line: string) => void
-  /** Gets what the nodes log; default: nobody does. */
+  /** Receives the nodes' log output, which is discarded by default. */
   readonly logger?: (clock: () => number) => Logger
 }
 
-/** What a run came to. */
+/** The result of a run. */
 export interface RunReport {
   readonly seed: number
   readonly failure: { readonly invariant: string; readonly message: string } | undefined
-  /** The last faults, boots and outcomes before the end. */
+  /** The last faults, restarts and outcomes before the run ended. */
   readonly notes: readonly string[]
   readonly traceHash: string
   readonly simulatedMs: number
   readonly events: number
-  /** How often each kind of trouble struck. */
+  /** How often each kind of fault was injected. */
   readonly faults: ReadonlyMap<FaultKind, number>
-  /** What clients did, such as records acknowledged. */
+  /** Client statistics, such as the number of acknowledged records. */
   readonly counts: ReadonlyMap<string, number>
 }
 
 /** How long each phase may take, in simulated time. */
 const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, check: 120_000 }
 
-/** The scrub begins ten seconds after a start, and the logs of a run are small. */
+/** The scrubber starts ten seconds after startup, and the logs in a run are small. */
 const SCRUB_MS = 15_000
 
-/** How long clients go on with new work while the cluster heals. */
+/** How long clients keep starting new work while the cluster heals. */
 const WORK_MS = 2_000
 
-/** Runs one seed from boot to the last comparison. Never rejects: what goes wrong is in the report. */
+/** Runs one seed from startup to the final checks. Never rejects, because failures are returned in the report. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<RunReport> {
   const draw = drawRun(seed, options)
   const trace = new Trace(options.onTrace)
@@ -85,7 +85,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   }
 }
 
-/** One life of a cluster: boot, trouble, healing, and the reckoning. */
+/** One simulated run: startup, faults, healing and final checks. */
 class Run {
   readonly injector: FaultInjector
   readonly #cluster: SimCluster
@@ -153,7 +153,7 @@ class Run {
 
     cluster.note('healing')
     this.injector.heal()
-    // By a clock that is a year behind, no job with a time would ever be due.
+    // With a clock that is a year behind, no scheduled job would ever become due.
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
     await cluster.run(WORK_MS, () => this.#cluster.isSettled())
     await cluster.run(300)
@@ -176,7 +176,7 @@ class Run {
       () => `did not recover again: ${this.#state()}`
     )
 
-    // A bit that was flipped where nobody reads is found by the scrub, which then has been everywhere.
+    // A flipped bit in data that is never read is found only by the scrubber, so wait for a full pass.
     if (cluster.nodes.some(({ damaged }) => damaged)) {
       await cluster.run(SCRUB_MS)
       await this.#until(
@@ -192,7 +192,10 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica is back in sync while producers keep writing. If it does not help that they stop, L1 is violated. */
+  /**
+   * L3: every replica rejoins the ISR while producers keep writing. If it does not rejoin even after they stop, L1 is
+   * violated.
+   */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)
@@ -216,7 +219,7 @@ class Run {
     this.injector.steps.taken(step, nodeId)
   }
 
-  /** Simulated time goes on while the task waits for answers. */
+  /** Advances simulated time while the task waits for responses. */
   async #await(task: () => Promise<unknown>, name: string): Promise<void> {
     if (this.#cluster.watch.failure !== undefined) return
     let over = false

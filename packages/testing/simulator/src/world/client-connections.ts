@@ -42,7 +42,7 @@ export class ClientConnections {
     return connection
   }
 
-  /** The process is gone; its host, if it still runs, resets its connections. */
+  /** Called when a process has exited. If its host is still running, the host resets its connections. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#listeners.get(process.host)?.process === process) this.#listeners.delete(process.host)
     for (const connection of this.#connections) {
@@ -102,7 +102,7 @@ interface ConnectionOptions {
   readonly onFinished: (connection: Connection) => void
 }
 
-/** One connection: frames to the broker's request pipeline and back. */
+/** One connection, which carries frames to and from the broker's request pipeline. */
 class Connection implements ClientConnection, Conversation {
   readonly hosts: readonly [number, number]
   readonly listener: SimListener
@@ -132,7 +132,7 @@ class Connection implements ClientConnection, Conversation {
     this.#toServer.send(`request ${frame.length}`, () => this.#receive(Buffer.from(frame)))
   }
 
-  /** By the client. */
+  /** Closes the connection from the client side. */
   close(): void {
     if (this.#clientOver) return
     this.#clientOver = true
@@ -140,7 +140,7 @@ class Connection implements ClientConnection, Conversation {
     this.#over()
   }
 
-  /** The server answers what it has taken, then closes. */
+  /** The server responds to the requests that it has accepted, and then closes the connection. */
   drain(): void {
     this.#draining = true
     this.#frames.length = 0
@@ -148,14 +148,14 @@ class Connection implements ClientConnection, Conversation {
     if (this.#pipeline?.idle !== false) this.refuse()
   }
 
-  /** By the server. */
+  /** Closes the connection from the server side. */
   refuse(): void {
     if (this.#serverOver) return
     this.#toClient.send('server closes', () => this.#endClient())
     this.#endServer()
   }
 
-  /** The server's process is gone. */
+  /** Resets the connection because the server process has exited. */
   reset(): void {
     const { network, client } = this.#options
     this.#endServer()
@@ -212,7 +212,7 @@ class Connection implements ClientConnection, Conversation {
     if (this.#serverOver || this.listener.process.dead) return
     const frame = Buffer.concat(chunks).subarray(SIZE_BYTES)
     this.#memory?.responseQueued(frame.length)
-    // The network takes it at once, whatever it does with it.
+    // The simulated network accepts the response immediately, even if it later drops it.
     this.#memory?.responseSent(frame.length)
     this.#toClient.send(`response ${frame.length}`, () => {
       if (!this.#clientOver) this.#options.handlers.onFrame(frame)
@@ -246,5 +246,5 @@ class Connection implements ClientConnection, Conversation {
   }
 }
 
-/** Before each frame on a real connection. */
+/** The length of the size prefix before each frame on a real connection. */
 const SIZE_BYTES = 4

@@ -1,27 +1,29 @@
-/** The process to which an event happens. */
+/** The process that an event belongs to. */
 export interface EventOwner {
   readonly name: string
-  /** Where it runs: a node id, or a host of clients. */
+  /** The host that the process runs on: a node id or a client host id. */
   readonly host: number
   readonly dead: boolean
   readonly frozen: boolean
-  /** Events that happened while it was frozen. */
+  /** Events that became due while the process was frozen. */
   readonly held: SimEvent[]
 }
 
-/** Something that happens at a moment of simulated time, to one process or (undefined) to the world around them. */
+/**
+ * An event at a point in simulated time. It belongs to one process, or to the environment if `process` is undefined.
+ */
 export interface SimEvent {
   atMs: number
-  /** Events of one moment happen in the order in which they were planned. */
+  /** Events with the same time run in the order in which they were scheduled. */
   readonly order: number
   readonly process: EventOwner | undefined
-  /** For the trace. */
+  /** The event's name in the trace. */
   readonly label: string
   readonly run: () => void
   cancelled: boolean
 }
 
-/** Events by time: a binary heap. */
+/** A binary heap of events, ordered by time. */
 export class EventQueue {
   readonly #heap: SimEvent[] = []
 

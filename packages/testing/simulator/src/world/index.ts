@@ -1,4 +1,4 @@
-/** Processes, disks and a network that live in one Node process: what the simulator and `@gregor/testing` share. */
+/** In-process simulations of processes, disks and a network, shared by the simulator and `@gregor/testing`. */
 export type { SimEvent } from './event-queue.ts'
 export { type NetworkProfile, SimNetwork } from './network.ts'
 export { PeerWorld } from './peers.ts'

@@ -2,48 +2,53 @@ import type { SeededRandom } from './random.ts'
 import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** How the network of a run behaves when nothing is wrong with it. */
+/** How a run's network behaves in the absence of faults. */
 export interface NetworkProfile {
-  /** One way, from quick to slow; most are quick. */
+  /** The range of one-way latencies, skewed toward the low end. */
   readonly delayMs: { readonly least: number; readonly most: number }
-  /** Of Raft messages, which may be lost, repeated and overtaken: connections are taken for granted elsewhere. */
+  /**
+   * Probabilities that a Raft message is lost, duplicated or reordered. All other traffic relies on ordered
+   * connections.
+   */
   readonly raftLoss: number
   readonly raftDuplication: number
   readonly raftReordering: number
-  /** Bytes that may wait on a peer stream before its sender has to wait. */
+  /** Bytes that can be buffered on a peer stream before the sender is blocked. */
   readonly windowBytes: number
 }
 
 /** The state of one direction between two hosts. */
 interface Route {
   cut: boolean
-  /** Counts the cuts, so that a timer can tell whether it is still the same one. */
+  /** Counts the cuts, so that a timer can detect whether the cut it was set for is still in effect. */
   cuts: number
   extraDelayMs: number
-  /** The delay that the route has when nothing is wrong, beyond that of all routes. */
+  /** The route's extra latency in the absence of faults, on top of the base latency. */
   distanceMs: number
 }
 
-/** Something between two hosts that breaks when nothing has been heard of the other for long. */
+/** A connection between two hosts, which breaks if one side hears nothing from the other for too long. */
 export interface Conversation {
   readonly hosts: readonly [number, number]
-  /** The connection to the other is given up, on both sides for themselves. */
+  /** Breaks the connection. Each side notices independently. */
   breakNow(): void
 }
 
-/** How long a silent connection is believed in (keepalive of rpc: up to 4 s, then 4 s). */
+/**
+ * How long a silent connection is considered alive (the rpc keepalive: up to 4 s until the ping, then a 4 s timeout).
+ */
 const keepaliveMs = { least: 4_000, most: 8_500 }
 
-/** How often something that got no answer is sent again. */
+/** The retransmission interval for unacknowledged messages. */
 const RESEND_MS = 400
 
-/** Hosts, the ways between them, and what travels on them. */
+/** Simulates hosts, the routes between them, and the messages on those routes. */
 export class SimNetwork {
   readonly profile: NetworkProfile
   readonly #time: WorldTime
   readonly #random: SeededRandom
   readonly #routes = new Map<number, Route>()
-  /** Outdated DNS entries: the host that a host reaches when it dials the name of a node. */
+  /** Stale DNS entries: the host that each host actually reaches when it connects to a node's name. */
   readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
@@ -62,7 +67,7 @@ export class SimNetwork {
     return this.#time
   }
 
-  /** Whether something that leaves `from` now can arrive at `to`. */
+  /** Whether a message sent by `from` now can reach `to`. */
   passes(from: number, to: number): boolean {
     return !this.#route(from, to).cut
   }
@@ -73,13 +78,13 @@ export class SimNetwork {
     return this.#random.skewed(least, most) + extraDelayMs + distanceMs
   }
 
-  /** Adds a lasting delay to each direction between two hosts. It is no fault, so `healAll` keeps it. */
+  /** Adds permanent latency in both directions between two hosts. This is not a fault, so `healAll` keeps it. */
   setDistance(one: number, other: number, oneWayMs: number): void {
     this.#route(one, other).distanceMs = oneWayMs
     this.#route(other, one).distanceMs = oneWayMs
   }
 
-  /** Nothing gets from `from` to `to` any more; nobody is told until a keepalive goes unanswered. */
+  /** Drops all traffic from `from` to `to`. Neither side notices until a keepalive times out. */
   cut(from: number, to: number): void {
     const route = this.#route(from, to)
     if (route.cut) return
@@ -99,7 +104,7 @@ export class SimNetwork {
     for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) pipe.release()
   }
 
-  /** The host that `from` reaches by the name of a node. */
+  /** Resolves a node's name to a host, as seen by `from`. */
   resolve(from: number, nodeId: number): number {
     return this.staleNames.get(`${from}>${nodeId}`) ?? nodeId
   }
@@ -112,12 +117,15 @@ export class SimNetwork {
     }
   }
 
-  /** Everything on the way takes so much longer (0 = as usual). */
+  /** Adds latency to all traffic on the route. 0 restores normal latency. */
   clog(from: number, to: number, extraDelayMs: number): void {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** Breaks the conversations of now that are concerned, once their keepalives ran out, while `still` holds. */
+  /**
+   * Breaks the currently open connections that match `concerned` when their keepalives time out, provided that `still`
+   * is true.
+   */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still: () => boolean): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {
@@ -132,7 +140,7 @@ export class SimNetwork {
     }
   }
 
-  /** Of all conversations with the host. */
+  /** Returns all connections that involve the host. */
   conversationsOf(host: number): Conversation[] {
     return [...this.#conversations].filter(({ hosts }) => hosts.includes(host))
   }
@@ -155,14 +163,14 @@ export class SimNetwork {
     this.#pipes.delete(pipe)
   }
 
-  /** Carries one message on its own, without order; lost when the way is cut. */
+  /** Delivers a single message without ordering guarantees. The message is lost if the route is cut. */
   carry(from: number, to: SimProcess, message: { readonly label: string; readonly deliver: () => void }): void {
     if (!this.passes(from, to.host)) return
     const { label, deliver } = message
     this.#time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
-  /** Carries a message that is sent again until it gets through, as the reset that answers each new packet. */
+  /** Delivers a message that is resent until it arrives, like the TCP reset sent in reply to each new packet. */
   carryEventually(
     from: number,
     to: SimProcess,
@@ -197,15 +205,15 @@ interface Packet {
   readonly deliver: () => void
 }
 
-/** One direction of a connection: what is sent arrives in order, late, or (when the connection breaks) not at all. */
+/** One direction of a connection. Data arrives in order, possibly late, or not at all if the connection breaks. */
 export class Pipe {
   readonly from: number
   readonly to: number
   readonly #network: SimNetwork
   readonly #receiver: SimProcess
-  /** What came while the way was cut. */
+  /** Packets sent while the route was cut. */
   readonly #waiting: Packet[] = []
-  /** What came before its turn. */
+  /** Packets that arrived out of order. */
   readonly #early = new Map<number, Packet>()
   #sent = 0
   #delivered = 0
@@ -222,12 +230,12 @@ export class Pipe {
     if (!this.#closed) this.#carry({ number: this.#sent++, label, deliver })
   }
 
-  /** The way is open again. */
+  /** Called when the route is restored. */
   release(): void {
     for (const packet of this.#waiting.splice(0)) this.#carry(packet)
   }
 
-  /** What is under way is lost. */
+  /** Closes the pipe and drops all packets in flight. */
   close(): void {
     this.#closed = true
     this.#waiting.length = 0

@@ -4,13 +4,13 @@ import type { SimProcess } from './sim-process.ts'
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]
 
-/** How messages of one direction become bytes and back. */
+/** Encodes and decodes the messages of one direction. */
 export interface Codec {
   encode(message: unknown): Buffer
   decode(bytes: Buffer): unknown
 }
 
-/** What a connection looks like from one of its ends. */
+/** The options for one end of a connection. */
 interface EndOptions {
   readonly network: SimNetwork
   readonly process: SimProcess
@@ -18,7 +18,10 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /** Takes a message apart into what is lost, repeated or late on its own: only where the other side can cope. */
+  /**
+   * Splits a message into parts that are lost, duplicated or delayed independently. Set only if the receiver tolerates
+   * that.
+   */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 
@@ -50,7 +53,7 @@ class StreamEndpoint implements PeerStream<unknown, unknown> {
     return this.#end === undefined && !this.#full
   }
 
-  /** What to do when this end is over. */
+  /** Registers a task to run when this end closes. */
   whenOver(task: () => void): void {
     this.#onEnd = task
   }
@@ -110,7 +113,7 @@ class StreamEndpoint implements PeerStream<unknown, unknown> {
     network.time.plan({ delayMs: extraDelayMs, process: undefined, label: 'overtaken', run: later })
   }
 
-  /** The window opens again at half. */
+  /** The flow control window reopens once it is half empty. */
   #passed(bytes: number): void {
     this.#waitingBytes -= bytes
     if (!this.#full || this.#end !== undefined || this.#waitingBytes > this.#options.windowBytes / 2) return
@@ -137,7 +140,9 @@ export interface StreamOptions {
   readonly scatter?: EndOptions['scatter']
 }
 
-/** Two ends of a stream that is being opened; the accepting one is `accepted` when the opening has arrived. */
+/**
+ * Both ends of a stream that is being opened. The accepting end is handed to the server when the open request arrives.
+ */
 export class SimStream implements Conversation {
   readonly hosts: readonly [number, number]
   readonly near: StreamEndpoint
@@ -178,13 +183,13 @@ export class SimStream implements Conversation {
     network.begin(this)
   }
 
-  /** Each side notices for itself; a dead one notices nothing. */
+  /** Each side notices the break independently, and a dead process notices nothing. */
   breakNow(): void {
     this.near.finish(lost)
     this.far.finish(lost)
   }
 
-  /** The process of one side is gone, and its host says so. */
+  /** Resets the stream because the process on `host` has exited. */
   reset(host: number): void {
     const [gone, left] = this.near.process.host === host ? [this.near, this.far] : [this.far, this.near]
     gone.finish(lost)

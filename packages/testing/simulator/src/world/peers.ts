@@ -27,7 +27,7 @@ import type { SimNetwork } from './network.ts'
 import { type Codec, SimStream } from './peer-stream.ts'
 import { SimProcess } from './sim-process.ts'
 
-/** How long a dial to a silent host is kept up (rpc's connectTimeoutMs). */
+/** How long to wait when connecting to an unresponsive host (rpc's connectTimeoutMs). */
 const CONNECT_TIMEOUT_MS = 2_000
 
 const codecs = {
@@ -48,11 +48,11 @@ interface Listening {
 
 export interface PeerWorldOptions {
   readonly network: SimNetwork
-  /** Raft messages as they leave a process. */
+  /** Called for each Raft message that a process sends. */
   readonly onRaftSent: (process: SimProcess, message: RaftMessage) => void
 }
 
-/** What listens for peers, by node id: the only address that the simulated network knows. */
+/** The peer listeners by node id, which is the only kind of address in the simulated network. */
 export class PeerWorld {
   readonly #options: PeerWorldOptions
   readonly #servers = new Map<number, Listening>()
@@ -82,7 +82,7 @@ export class PeerWorld {
     }
   }
 
-  /** The process is gone; its host, if it still runs, resets what was connected to it. */
+  /** Called when a process has exited. If its host is still running, the host resets its connections. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#servers.get(process.host)?.process === process) this.#servers.delete(process.host)
     for (const stream of this.#streams) {
@@ -190,7 +190,7 @@ export class PeerWorld {
     return stream
   }
 
-  /** Raft's messages may be lost, repeated and overtaken. */
+  /** Raft messages may be lost, duplicated and reordered. */
   #scatter(
     process: SimProcess,
     batch: RaftBatch,
@@ -199,7 +199,7 @@ export class PeerWorld {
     const { network, onRaftSent } = this.#options
     const { random, profile } = network
     for (const message of batch) if (message.type !== 'snapshotChunk') onRaftSent(process, message)
-    // An empty batch says that a snapshot has arrived; its stream is a connection like others.
+    // An empty batch acknowledges a snapshot, whose stream is an ordinary reliable connection.
     if (
       batch.length === 0 ||
       (profile.raftLoss === 0 && profile.raftDuplication === 0 && profile.raftReordering === 0)
@@ -208,7 +208,7 @@ export class PeerWorld {
       return
     }
     for (const message of batch) {
-      // Pieces of a snapshot count on their connection.
+      // Snapshot chunks rely on the ordering of their connection.
       if (message.type === 'snapshotChunk') {
         deliver([message], undefined)
         continue
@@ -219,7 +219,7 @@ export class PeerWorld {
     }
   }
 
-  /** Carries a question there and an answer back; what gets lost on the way shows as the deadline. */
+  /** Delivers a request and its response. If either is lost, the call fails at its deadline. */
   #ask<Answer>(
     from: { readonly process: SimProcess; readonly identity: LocalIdentity; readonly address: PeerAddress },
     question: {
@@ -286,7 +286,7 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
   }
 }
 
-/** Stands for the other end where nobody listens. */
+/** Returns a placeholder process for a host where no node is listening. */
 function unreachableError({ time }: SimNetwork, host: number): SimProcess {
   const nobody = new SimProcess({ name: `no node at ${host}`, host, time })
   nobody.dead = true

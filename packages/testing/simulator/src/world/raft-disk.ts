@@ -7,33 +7,33 @@ interface Content {
   readonly hardState: HardState | undefined
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
-  /** How the member on it began; undefined = none has. */
+  /** How the member on this disk was initialized, or undefined if it has not been. */
   readonly origin: QuorumOrigin | undefined
-  /** Of the write that left it. */
+  /** The sequence number of the write that produced this state. */
   readonly number: number
 }
 
 const nothing: Content = { hardState: undefined, snapshot: undefined, entries: [], origin: undefined, number: 0 }
 
-/** How far back the end of a damaged log may lie. */
+/** The maximum number of writes that a damaged log can lose. */
 const EARLIER_MAX = 8
 
 /**
- * The metadata log's place on a disk: a database that writes ahead to one sequential file, as LevelDB does. A power cut
- * leaves what was synced and a part, from the front, of what came after. Damage at its end leaves an earlier state, which
- * is whole in itself: that it is not the last one only the mark beside the log tells.
+ * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. A power failure keeps the
+ * synced data and a prefix of the unsynced data. Damage at the tail leaves an earlier state that is internally
+ * consistent, so only the marker stored next to the log reveals the loss.
  */
 export class RaftDisk {
   #content = nothing
-  /** As of the last sync, and each state since. */
+  /** The state at the last sync, followed by each unsynced state. */
   #durable = nothing
   #unsynced: Content[] = []
-  /** What was durable before, the newest last. */
+  /** Earlier durable states, newest last. */
   #earlier: Content[] = []
-  /** Number of the last synced write. */
+  /** The sequence number of the last synced write. */
   #mark = 0
   #unreadable = false
-  /** How often a log on it began anew, since the one before was lost. */
+  /** How often the log on this disk was lost and reinitialized. */
   losses = 0
 
   get durableVote(): HardState | undefined {
@@ -44,7 +44,7 @@ export class RaftDisk {
     return this.#content
   }
 
-  /** Why what is there is not what was promised. */
+  /** Describes how durable data was lost, or is undefined if none was. */
   get lost(): string | undefined {
     if (this.#unreadable) return 'the metadata log is damaged'
     return this.#content.number < this.#mark ? 'the metadata log has lost durable entries' : undefined
@@ -61,14 +61,14 @@ export class RaftDisk {
     } else this.#unsynced.push(content)
   }
 
-  /** A bit of it is flipped, while nobody has it open. */
+  /** Simulates a flipped bit while no process has the log open. */
   damage(random: SeededRandom): void {
     const earlier = random.chance(0.5) ? random.pick(this.#earlier) : undefined
     if (earlier === undefined) this.#unreadable = true
     else this.#content = earlier
   }
 
-  /** What was lost is set aside. */
+  /** Discards the lost log and starts an empty one. */
   reinitialize(): void {
     this.#forget()
     this.losses++
@@ -82,7 +82,7 @@ export class RaftDisk {
     this.#unsynced = []
   }
 
-  /** The result puts the present state back. */
+  /** Returns a function that restores the current state. */
   backUp(): () => void {
     const [content, mark, unreadable] = [this.#content, this.#mark, this.#unreadable]
     return () => {
@@ -110,12 +110,12 @@ export class RaftDisk {
 export interface SimRaftStorageOptions {
   readonly disk: RaftDisk
   readonly expectExisting: boolean
-  /** Resolves when the disk has got that far, or rejects as the disk does. Never, for a dead process. */
+  /** Resolves when the disk completes the operation, and rejects on a disk error. Never settles for a dead process. */
   readonly wait: (kind: 'read' | 'write' | 'sync') => Promise<void>
   readonly onWritten: (write: RaftWrite) => void
 }
 
-/** One process's way to its metadata log. */
+/** One process's access to its metadata log. */
 export class SimRaftStorage implements RaftStorage {
   readonly #options: SimRaftStorageOptions
   #lost = false
@@ -163,7 +163,7 @@ export class SimRaftStorage implements RaftStorage {
   async close(): Promise<void> {}
 }
 
-/** The first of `entries` truncates what is stored from there on. */
+/** The first of `entries` overwrites the stored entries from its index onward. */
 function appended(stored: readonly Entry[], entries: readonly Entry[]): readonly Entry[] {
   const first = entries[0]
   if (first === undefined) return stored

@@ -1,11 +1,11 @@
 import type { Random } from '@gregor/base'
 
-/** A generator with a seed (mulberry32), with the draws that faults and clients need. */
+/** A seeded random generator (mulberry32) with the distributions that faults and clients need. */
 export class SeededRandom implements Random {
   #state: number
 
   constructor(seed: number) {
-    // Neighbouring seeds start far apart.
+    // Scramble the seed, so that adjacent seeds produce unrelated sequences.
     this.#state = Math.imul(seed ^ 0x9e3779b9, 0x85ebca6b) >>> 0
     this.#next()
   }
@@ -20,7 +20,7 @@ export class SeededRandom implements Random {
     return bytes
   }
 
-  /** Of 0 … 1, without the 1. */
+  /** Returns a number in [0, 1). */
   fraction(): number {
     return this.#next() / 2 ** 32
   }
@@ -33,7 +33,7 @@ export class SeededRandom implements Random {
     return least + this.fraction() * (most - least)
   }
 
-  /** Mostly near `least`, rarely near `most`: how long disks and networks take. */
+  /** Returns a value that is usually near `least` and rarely near `most`, like disk and network latencies. */
   skewed(least: number, most: number): number {
     return least + (most - least) * this.fraction() ** 4
   }
@@ -42,7 +42,7 @@ export class SeededRandom implements Random {
     return items.length === 0 ? undefined : items[this.int(items.length)]
   }
 
-  /** A generator of its own for one purpose, so that a draw more here changes nothing there. */
+  /** Returns an independent generator, so that an extra draw for one purpose does not affect the others. */
   fork(): SeededRandom {
     return new SeededRandom(this.#next())
   }

@@ -7,13 +7,13 @@ import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
 /**
- * What may become of a call:
- * - slow: it takes seconds
- * - refused: it fails at once, without an effect
- * - unanswered: it has its effect, and fails
- * - late: it fails, and has its effect afterwards
- * - twice: it works, and has its effect again afterwards
- * - away: it fails after a while, without an effect
+ * The faults that can affect a call:
+ * - slow: the call takes seconds
+ * - refused: the call fails immediately and has no effect
+ * - unanswered: the call takes effect but fails
+ * - late: the call fails and takes effect afterwards
+ * - twice: the call succeeds and takes effect again later
+ * - away: the call fails after a delay and has no effect
  */
 export const bucketFaults = ['slow', 'refused', 'unanswered', 'late', 'twice', 'away'] as const
 export type BucketFault = (typeof bucketFaults)[number]
@@ -30,7 +30,7 @@ export const bucketSteps = [
 export type BucketStep = `${BucketCall['kind']} ${'sent' | 'done' | 'answered'}`
 
 const latencyMs = { least: 1, most: 40, slowest: 3_000 }
-/** When a broker gives up a call without an answer. */
+/** How long a broker waits for a response before giving up. */
 const TIMEOUT_MS = 1_500
 
 export interface SimBucketOptions {
@@ -39,10 +39,10 @@ export interface SimBucketOptions {
   readonly onChange: (change: BucketChange) => void
 }
 
-/** The object store of a cluster. A call that is on its way has its effect even if its process dies. */
+/** The cluster's object store. A call that is in flight takes effect even if its process dies. */
 export class SimBucket {
   readonly objects = new Map<string, Buffer>()
-  /** The share of calls that each meets at present. */
+  /** The fraction of calls that each fault currently affects. */
   readonly trouble = new Map<BucketFault, number>()
   onStep: (step: BucketStep, nodeId: number) => void = () => {}
   readonly #options: SimBucketOptions
@@ -51,7 +51,7 @@ export class SimBucket {
     this.#options = options
   }
 
-  /** The bucket as a process reaches it. Its lists have short pages. */
+  /** Returns a process's client for the bucket. Listings use small pages. */
   attach(process: SimProcess): Bucket {
     const bucket = new MemoryBucket(this.objects)
     bucket.pageSize = 10
@@ -60,7 +60,7 @@ export class SimBucket {
     return bucket
   }
 
-  /** `perform` returns how to tell the caller what has come of it. */
+  /** `perform` executes the call and returns a function that delivers the result to the caller. */
   #carry(process: SimProcess, call: BucketCall, perform: () => () => void, fail: (error: Error) => void): void {
     const { time, random, onChange } = this.#options
     const { kind, key } = call
@@ -111,7 +111,7 @@ function outcomeOf<Value>(
   }
 }
 
-/** Lines of server.properties that give a node this bucket. Nothing is ever sent to the endpoint. */
+/** The server.properties lines that configure this bucket. No request is ever sent to the endpoint. */
 export const bucketSettings = {
   'remote.log.storage.system.enable': 'true',
   'gregor.tier.bucket': 'simulated',

@@ -16,14 +16,14 @@ import { Watch } from './watch.ts'
 export interface SimClusterOptions {
   readonly seed: number
   readonly nodeCount: number
-  /** The first so many nodes are voters, and the others only brokers; default: all. */
+  /** The first `voterCount` nodes are voters, and the rest are only brokers. Defaults to all nodes. */
   readonly voterCount?: number
   readonly network: NetworkProfile
   readonly disk: DiskProfile
   readonly clockError: (id: number) => ClockError
-  /** Lines of server.properties beside those that name and place a node. */
+  /** Additional server.properties lines, besides the node's id and addresses. */
   readonly properties: readonly string[]
-  /** Gets lines with simulated time in front. */
+  /** Creates a logger that prefixes lines with the simulated time. */
   readonly logger: (clock: () => number) => Logger
   readonly toleratesLoss: boolean
   /** `log.dirs` of every node. */
@@ -33,29 +33,32 @@ export interface SimClusterOptions {
   readonly inCallback: <Value>(task: () => Value) => Promise<Value>
 }
 
-/** Hosts of clients have ids from here on. */
+/** Client host ids start at this number. */
 const FIRST_CLIENT_HOST = 900
 const EVENTS_PER_CHECK = 16
 
-/** Machines, network, time and those who watch. */
+/** The simulated machines, network, time and checkers. */
 export class SimCluster implements ObservedCluster {
   readonly seed: number
   readonly time: SimTime
   readonly network: SimNetwork
   readonly nodes: readonly SimNode[]
-  /** Only nodes with `bucketSettings` use it. */
+  /** Only nodes configured with `bucketSettings` use the bucket. */
   readonly bucket: SimBucket
   readonly watch = new Watch()
   readonly random: SeededRandom
-  /** A process that is never killed: faults and final reads use its clock. */
+  /** A process that is never killed. Faults and final reads use its clock. */
   readonly clock: SimProcess
   readonly trace: Trace
   readonly #clients: ClientConnections
   readonly #clientHosts: number[] = []
-  /** Whether the data survive it when one node loses its disk: every topic needs two in-sync replicas to acknowledge. */
+  /**
+   * Whether data survives the loss of one node's disk, which requires every topic to have min.insync.replicas of at
+   * least 2.
+   */
   readonly toleratesLoss: boolean
   readonly logDirs: readonly string[]
-  /** Set when all work, and taken back by the first trouble of another kind. */
+  /** Set once all nodes are up, and cleared by the first fault other than a slow process. */
   onlySlow = false
   /** The only node of this run whose disk may be lost. */
   lossyNode: SimNode | undefined
@@ -124,7 +127,7 @@ export class SimCluster implements ObservedCluster {
     this.trace.add(this.time.nowMs, 'note', text)
   }
 
-  /** A host of clients of its own. */
+  /** Creates a new client host. */
   clientWorld(name: string): ClientWorld {
     const process = new SimProcess({ name, host: this.#nextClientHost(), time: this.time })
     return {
@@ -137,12 +140,12 @@ export class SimCluster implements ObservedCluster {
     }
   }
 
-  /** Of nodes and clients. */
+  /** The ids of all node and client hosts. */
   get hosts(): readonly number[] {
     return [...this.nodes.map(({ id }) => id), ...this.#clientHosts]
   }
 
-  /** A node that takes itself for the active controller. */
+  /** A node that believes it is the active controller. */
   get active(): RunningNode | undefined {
     return this.nodes.find(({ running }) => running?.controller.isActive === true)?.running
   }
@@ -151,7 +154,7 @@ export class SimCluster implements ObservedCluster {
     return this.nodes.every(({ running }) => running?.readiness.ready === true)
   }
 
-  /** Whether every node serves, and every partition has all of its replicas in sync and has arrived where it moves to. */
+  /** Whether every node is serving, every partition has a full ISR, and no reassignment is in progress. */
   isSettled(): boolean {
     const image = this.active?.controller.image
     if (!this.allServe || image === undefined) return false
@@ -174,7 +177,7 @@ export class SimCluster implements ObservedCluster {
     return host
   }
 
-  /** Runs until `done`, a failure, or the end of the time. `done` is looked at now and then. */
+  /** Runs until `done` returns true, a failure occurs, or the time is up. `done` is polled periodically. */
   async run(forMs: number, done: () => boolean = () => false): Promise<boolean> {
     let events = 0
     const lookNow = (): boolean => events++ % EVENTS_PER_CHECK === 0 && done()

@@ -5,56 +5,56 @@ import type { SeededRandom } from './random.ts'
 import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** How long the operations of a disk take. Most are quick. */
+/** The latency ranges of disk operations, skewed toward the low end. */
 export interface DiskProfile {
   readonly syncMs: { readonly least: number; readonly most: number }
   readonly writeMs: { readonly least: number; readonly most: number }
 }
 
-/** What is wrong with a disk at the moment. */
+/** The faults that currently affect a disk. */
 export interface DiskFaults {
-  /** Nothing can be written: ENOSPC. */
+  /** Writes fail with ENOSPC. */
   full: boolean
-  /** The process has no file descriptors left: EMFILE. */
+  /** Opening a file fails with EMFILE. */
   noDescriptors: boolean
-  /** The room that the disk says it has left. */
+  /** The free space that the disk reports. */
   freeBytes: number
-  /** The probability that a sync, a write or a read fails: EIO. */
+  /** The probability that a sync, write or read fails with EIO. */
   errors: number
-  /** Every sync takes so much longer. */
+  /** Extra latency for every sync. */
   slowMs: number
-  /** Whether every operation in the log dir that is on a disk of its own fails: EIO. */
+  /** Whether every operation in the second log directory, which is on a separate disk, fails with EIO. */
   spareFails: boolean
 }
 
-/** Nothing is wrong. */
+/** Returns the state of a disk without faults. */
 export function workingDisk(): DiskFaults {
   return { full: false, noDescriptors: false, freeBytes: Infinity, errors: 0, slowMs: 0, spareFails: false }
 }
 
-/** For these a process opens a file. */
+/** The operations that need a new file descriptor. */
 const opening: ReadonlySet<FileOperation['kind']> = new Set(['open', 'replace'])
 
-/** Some disks find out that they are full only when they sync. */
+/** Some disks report that they are full only on sync. */
 function isWriting(kind: FileOperation['kind'], path: string): boolean {
   return kind === 'write' || kind === 'replace' || kind === 'folder' || (kind === 'sync' && path.endsWith(LOG_SUFFIX))
 }
 
-/** The metadata log waits so long for room, as the one in LevelDB does. */
+/** How long the metadata log waits for free space, as the real LevelDB storage does. */
 const METADATA_WAIT_MS = 10_000
 
-/** The log dir that has the metadata log, and one on a disk of its own that some clusters have. */
+/** The log directory that contains the metadata log, and a second one on a separate disk that some clusters have. */
 export const mainDir = '/data'
 export const spareDir = '/spare'
 
-/** The disk of one node: its log dirs and its metadata log. It outlives processes. */
+/** One node's disk, with its log directories and metadata log. It outlives the node's processes. */
 export class SimDisk {
   readonly raft = new RaftDisk()
   readonly faults: DiskFaults = workingDisk()
   fileSystem: MemoryFileSystem = memoryFileSystem()
-  /** Operations that failed since the last look, those left out that failed because something was short. */
+  /** Number of operations that have failed since the last reset, excluding failures caused by resource shortages. */
   failures = 0
-  /** Those. */
+  /** Number of operations that have failed because of a resource shortage. */
   shortages = 0
   readonly #time: WorldTime
   readonly #random: SeededRandom
@@ -66,19 +66,19 @@ export class SimDisk {
     this.#profile = options.profile
   }
 
-  /** From now on `process` uses it. */
+  /** Attaches the disk to a new process. */
   attach(process: SimProcess): MemoryFileSystem {
     this.fileSystem.intercept((operation) => this.before(process, operation))
     this.fileSystem.room = () => this.faults.freeBytes
     return this.fileSystem
   }
 
-  /** The process was killed: what it wrote is in the page cache. */
+  /** Simulates a killed process, whose writes survive in the page cache. */
   kill(): void {
     this.fileSystem = this.fileSystem.kill()
   }
 
-  /** What was not synced is lost, or torn, or there. */
+  /** Simulates a power failure. Unsynced data may be lost, torn or intact. */
   powerCut(): void {
     const tear = this.#random.chance(0.5) ? 'sectors' : 'tail'
     const survives = this.#random.chance(0.8)
@@ -91,12 +91,18 @@ export class SimDisk {
     this.raft.wipe()
   }
 
-  /** An empty disk takes the place of the one that has the second log dir; no process runs. Done before time goes on. */
+  /**
+   * Replaces the disk of the second log directory with an empty one while no process is running. Takes no simulated
+   * time.
+   */
   async replaceSpare(): Promise<void> {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /** Copies the disk while no process runs. The result puts the copy back, as often as it is called. */
+  /**
+   * Copies the disk while no process is running. Returns a function that restores the copy and can be called
+   * repeatedly.
+   */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()
@@ -120,7 +126,7 @@ export class SimDisk {
     return content
   }
 
-  /** For the metadata log, which has no file operations of its own here. */
+  /** Applies disk latency and faults to the metadata log, which does not use file operations in the simulation. */
   readonly raftWait = async (process: SimProcess, kind: 'read' | 'write' | 'sync'): Promise<void> => {
     const retry = new ShortageRetry({ clock: process, scheduler: process, logger: silentLogger })
     retry.waitUpTo(METADATA_WAIT_MS)
@@ -128,18 +134,18 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** Whether something went wrong for which a process may end. */
+  /** Whether a fault has occurred that justifies a process exit. */
   get troubled(): boolean {
     return this.failures + this.shortages > 0
   }
 
-  /** A process starts: nothing has gone wrong for it yet. */
+  /** Resets the failure counters when a new process starts. */
   forgetTrouble(): void {
     this.failures = 0
     this.shortages = 0
   }
 
-  /** What an operation of a process meets first: it may have to wait, or fail. */
+  /** Runs before each file operation, and may delay or fail it. */
   before(process: SimProcess, { kind, path }: FileOperation): Promise<void> | undefined {
     const { full, noDescriptors, errors, slowMs, spareFails } = this.faults
     if (spareFails && path.startsWith(spareDir)) throw this.#failed('EIO', path)

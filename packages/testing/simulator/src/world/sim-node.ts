@@ -13,7 +13,7 @@ import type { SimTime } from './sim-time.ts'
 import type { Watch } from './watch.ts'
 import { worldPlatform } from './world-platform.ts'
 
-/** What all nodes of a run share. */
+/** State shared by all nodes of a run. */
 export interface NodeEnvironment {
   readonly time: SimTime
   readonly peers: PeerWorld
@@ -25,17 +25,17 @@ export interface NodeEnvironment {
   readonly properties: (id: number) => string
   readonly diskProfile: DiskProfile
   readonly clockError: (id: number) => ClockError
-  /** A line for the trace. */
+  /** Adds a line to the trace. */
   readonly note: (text: string) => void
 }
 
-/** How long another thread may take for a piece of work. */
+/** The maximum simulated time that a worker thread takes for one task. */
 const THREAD_MS_MAX = 20
 
-/** How long a supervisor waits before it starts a process again that ended by itself. */
+/** How long the supervisor waits before restarting a process that has exited. */
 const SUPERVISE_MS = 1_000
 
-/** One machine of the cluster: a disk, and the processes that run on it one after the other. */
+/** One machine in the cluster: a disk, and the successive processes that run on it. */
 export class SimNode implements ObservedNode {
   readonly id: number
   readonly storage: SimDisk
@@ -46,17 +46,17 @@ export class SimNode implements ObservedNode {
   #process: SimProcess | undefined
   #running: RunningNode | undefined
   #stopping = false
-  /** The operator wants it up from now on. */
+  /** Whether the operator wants the node to keep running from now on. */
   #keptUp = false
-  /** A bit of the logs of its partitions was flipped. */
+  /** Whether a bit was flipped in one of the node's partition logs. */
   damaged = false
-  /** A log dir of it failed for a while. */
+  /** Whether one of the node's log directories has failed temporarily. */
   lostDir = false
-  /** What the supervisor may do: not while the machine is without power. */
+  /** Whether the supervisor may restart the process. False while the machine has no power. */
   supervised = true
-  /** Changes the lines of its server.properties at each start. */
+  /** Edits the node's server.properties lines on each start. */
   editConfig = (lines: string[]): string[] => lines
-  /** The least and the most that its wall clock has been ahead, in the whole milliseconds in which it is read. */
+  /** The minimum and maximum offset that the node's wall clock has had, in whole milliseconds. */
   readonly clockRange: { leastMs: number; mostMs: number }
 
   constructor(id: number, environment: NodeEnvironment, random: SeededRandom) {
@@ -98,8 +98,8 @@ export class SimNode implements ObservedNode {
   }
 
   /**
-   * What an operator does when the trouble is over: starts what is down, and starts again what its disk failed. Damaged logs
-   * are repaired without him, and what was short for a while needs nobody.
+   * Acts as an operator after the faults have ended: starts a stopped node, and restarts a node whose disk has failed.
+   * Damaged logs and temporary shortages need no intervention.
    */
   operate(): void {
     if (this.#process !== undefined && this.storage.failures > 0) this.kill()
@@ -107,7 +107,7 @@ export class SimNode implements ObservedNode {
     this.boot()
   }
 
-  /** Starts a process; what becomes of it shows later. */
+  /** Starts a process without waiting for the outcome. */
   boot(): void {
     if (this.#process !== undefined) return
     this.incarnation++
@@ -129,7 +129,7 @@ export class SimNode implements ObservedNode {
     )
   }
 
-  /** As kill -9: the operating system goes on, with its page cache and its connections to be reset. */
+  /** Simulates kill -9. The operating system keeps its page cache and resets the process's connections. */
   kill(): void {
     const process = this.#end('kill')
     if (process === undefined) return
@@ -152,14 +152,14 @@ export class SimNode implements ObservedNode {
     if (this.#process?.frozen === true) this.#process.thaw()
   }
 
-  /** The wall clock of a node that is up jumps, and is so far ahead from now on. */
+  /** Makes a running node's wall clock jump to `aheadMs` ahead of simulated time. */
   setClock(aheadMs: number): void {
     this.#process!.clockError.wallOffsetMs = aheadMs
     this.clockRange.leastMs = Math.min(this.clockRange.leastMs, Math.floor(aheadMs))
     this.clockRange.mostMs = Math.max(this.clockRange.mostMs, Math.ceil(aheadMs))
   }
 
-  /** As SIGTERM; the process is gone when it has stopped in peace. */
+  /** Simulates SIGTERM. The process exits after a clean shutdown. */
   stop(): void {
     const process = this.#process
     const running = this.#running
@@ -181,7 +181,7 @@ export class SimNode implements ObservedNode {
     })
   }
 
-  /** The operator empties the disk of a node that is down; it will come back as a new one. */
+  /** Wipes the disk of a stopped node, which then restarts as a new node. */
   wipe(): void {
     this.#environment.note(`wipe ${this.id}`)
     this.wipes++
@@ -213,7 +213,7 @@ export class SimNode implements ObservedNode {
     this.#environment.clients.gone(process, hostRuns)
   }
 
-  /** The process gives up. It may do so when its disk failed, and never otherwise. */
+  /** Handles a process that exits on its own, which is allowed only after a disk failure. */
   #exits(process: SimProcess, error: Error): void {
     if (process.dead) return
     const { time, watch, note } = this.#environment

@@ -2,23 +2,23 @@ import type { Clock, Scheduler, Timer } from '@gregor/base'
 import type { EventOwner, SimEvent } from './event-queue.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** How the clocks of one process differ from the time of its world. */
+/** How a process's clocks deviate from simulated time. */
 export interface ClockError {
-  /** Of the monotonic clock: 1.02 runs 2 % fast. */
+  /** The speed of the monotonic clock. 1.02 means 2% fast. */
   readonly rate: number
-  /** Of the wall clock; jumps may change it. */
+  /** The offset of the wall clock, which clock jumps can change. */
   wallOffsetMs: number
 }
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
 /**
- * A process: what runs in it runs at once, takes no time, and stops for ever when it is dead. While it is frozen its events
- * wait.
+ * A simulated process. Its code takes no simulated time and never runs again once the process is dead. Its events are
+ * held while it is frozen.
  */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
-  /** Where it runs: a node id, or a host of clients. */
+  /** The host that the process runs on: a node id or a client host id. */
   readonly host: number
   readonly clockError: ClockError
   dead = false
@@ -48,7 +48,7 @@ export class SimProcess implements Clock, Scheduler, EventOwner {
     return Math.floor(this.#time.beganAtMs + this.#time.nowMs + this.clockError.wallOffsetMs)
   }
 
-  /** As in Node.js: whole milliseconds, and at least one. */
+  /** As in Node.js, the delay is a whole number of milliseconds and at least 1. */
   after(delayMs: number, task: () => void): Timer {
     const waitMs = Math.max(Math.trunc(delayMs), 1)
     const event = this.#time.plan({ delayMs: waitMs / this.clockError.rate, process: this, label: 'timer', run: task })
@@ -59,7 +59,7 @@ export class SimProcess implements Clock, Scheduler, EventOwner {
     this.#time.plan({ delayMs: 0, process: this, label: 'defer', run: task })
   }
 
-  /** Everything that was to happen meanwhile happens now. */
+  /** Unfreezes the process and runs the events that became due in the meantime. */
   thaw(): void {
     this.frozen = false
     for (const event of this.held.splice(0)) this.#time.replan(event)

@@ -2,28 +2,28 @@ import { Violation } from '../types.ts'
 import { EventQueue, type SimEvent } from './event-queue.ts'
 import type { PlannedEvent, WorldTime } from './world-time.ts'
 
-/** More than that without time passing is a loop. */
+/** More events than this without time advancing indicates an infinite loop. */
 const EVENTS_PER_MOMENT_MAX = 20_000
-/** Then the host gets to see rejections that nobody handled. */
+/** After this many events, control returns to Node so that it can report unhandled rejections. */
 const EVENTS_PER_BURST = 200
 
 export interface SimTimeOptions {
-  /** Runs everything that the present event set off at once: promise reactions. */
+  /** Runs the microtasks that the current event has queued. */
   readonly drain: () => void
-  /** Runs a task outside of all promise reactions. */
+  /** Runs a task as an event loop callback, outside any microtask. */
   readonly inCallback: <Value>(task: () => Value) => Promise<Value>
   /** Called with each event before it runs. */
   readonly onEvent: (event: SimEvent) => void
-  /** Called when an event has run, and all that follows from it at once. */
+  /** Called after an event and its microtasks have run. */
   readonly afterEvent: (event: SimEvent) => void
 }
 
-/** Simulated time: nothing happens but the planned events, one at a time, in order. */
+/** Simulated time, in which only scheduled events run, one at a time and in order. */
 export class SimTime implements WorldTime {
   nowMs = 0
-  /** 2026-01-01, when every simulation begins. */
+  /** Every simulation starts on 2026-01-01. */
   readonly beganAtMs = 1_767_225_600_000
-  /** Events that have run. */
+  /** Number of events that have run. */
   executed = 0
   readonly #options: SimTimeOptions
   readonly #queue = new EventQueue()
@@ -34,7 +34,7 @@ export class SimTime implements WorldTime {
     this.#options = options
   }
 
-  /** Events that are planned. */
+  /** Number of scheduled events. */
   get planned(): number {
     return this.#queue.size
   }
@@ -54,7 +54,10 @@ export class SimTime implements WorldTime {
     event.cancelled = true
   }
 
-  /** Lets things happen until `done` holds (true) or simulated time reaches `untilMs` (false). */
+  /**
+   * Runs events until `done` returns true, or until simulated time reaches `untilMs`. Returns whether `done` was
+   * satisfied.
+   */
   async run(untilMs: number, done: () => boolean = () => false): Promise<boolean> {
     for (;;) {
       const reached = await this.#options.inCallback(() => this.#burst(untilMs, done))
@@ -62,7 +65,7 @@ export class SimTime implements WorldTime {
     }
   }
 
-  /** Some events; undefined = there is more to come. */
+  /** Runs a limited number of events. Returns undefined if the run should continue. */
   #burst(untilMs: number, done: () => boolean): boolean | undefined {
     this.#options.drain()
     for (let left = EVENTS_PER_BURST; left > 0; left--) {

@@ -1,10 +1,10 @@
 import { createHash, type Hash } from 'node:crypto'
 
-/** Lines kept for the reader of a failure. */
+/** Number of lines kept for failure reports. */
 const LINES_KEPT = 200
 const LINES_PER_HASH = 2_048
 
-/** Everything that happened, as a hash: two runs of one seed must agree on it. */
+/** A hash of all events. Two runs of the same seed must produce the same hash. */
 export class Trace {
   readonly #hash: Hash = createHash('sha256')
   readonly #onLine: ((line: string) => void) | undefined
@@ -28,12 +28,12 @@ export class Trace {
     this.#onLine?.(`${atMs} ${who} ${what}\n`)
   }
 
-  /** What was noted last: faults, boots, outcomes. */
+  /** The most recent notes about faults, restarts and outcomes. */
   get notes(): readonly string[] {
     return this.#last.slice(-LINES_KEPT)
   }
 
-  /** Ends the trace. */
+  /** Finishes the trace and returns its hash. */
   digest(): string {
     this.#flush()
     return this.#hash.digest('hex').slice(0, 16)

@@ -3,7 +3,7 @@ import type { RaftWrite } from '@gregor/controller'
 import type { RaftMessage } from 'raft-ts'
 import type { BucketChange, Checker, ObservedNode } from '../types.ts'
 
-/** Tells all checkers what happens, and keeps the first failure. */
+/** Forwards events to all checkers and keeps the first failure. */
 export class Watch {
   #checkers: readonly Checker[] = []
   #paused: readonly Checker[] = []
@@ -15,7 +15,7 @@ export class Watch {
     this.#checkers = checkers
   }
 
-  /** The checkers see nothing until `resume`. */
+  /** Hides all events from the checkers until `resume` is called. */
   pause(): void {
     this.#paused = this.#checkers
     this.#checkers = []
@@ -52,7 +52,7 @@ export class Watch {
     this.#notify((checker) => checker.bucketChanged?.(change))
   }
 
-  /** By far the most frequent. */
+  /** This is by far the most frequently called hook. */
   afterEvent(node: ObservedNode): void {
     if (this.failure !== undefined) return
     try {

@@ -14,13 +14,13 @@ export interface WorldPlatformOptions {
   readonly peers: PeerWorld
   readonly random: Random
   readonly logger: Logger
-  /** Stands for a thread: does the work, and answers later. */
+  /** Simulates a worker thread: runs the work and delivers the result later. */
   readonly inThread: <Value>(work: () => Value) => Promise<Value>
   readonly onRaftWritten: (write: RaftWrite) => void
   readonly createClientListener: Platform['createClientListener']
 }
 
-/** What a node that runs as one process of a world uses in place of the host. */
+/** Creates the platform that a simulated node uses instead of the real host. */
 export function worldPlatform(options: WorldPlatformOptions): Platform {
   const { process, disk, peers, inThread, onRaftWritten } = options
   const fileSystem = disk.attach(process)

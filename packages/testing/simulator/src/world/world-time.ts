@@ -1,23 +1,23 @@
 import type { EventOwner, SimEvent } from './event-queue.ts'
 
-/** An event that is to happen. */
+/** A scheduled event. */
 export interface PlannedEvent {
   readonly delayMs: number
-  /** Undefined = the world around the processes. */
+  /** Undefined for events that belong to the environment rather than to a process. */
   readonly process: EventOwner | undefined
   readonly label: string
   readonly run: () => void
 }
 
-/** The time in which processes, disks and networks live: simulated (`SimTime`), or that of a host. */
+/** The time source for processes, disks and networks: either simulated time (`SimTime`) or the host's real time. */
 export interface WorldTime {
-  /** Milliseconds since it began. */
+  /** Milliseconds since the start. */
   readonly nowMs: number
-  /** When it began, in milliseconds since 1970. */
+  /** The start time, in milliseconds since the Unix epoch. */
   readonly beganAtMs: number
-  /** Events of a dead process do not happen; those of a frozen one are in its `held`. */
+  /** Events of a dead process are dropped, and events of a frozen process are added to its `held` list. */
   plan(event: PlannedEvent): SimEvent
-  /** Plans an event that was held back anew, for now. */
+  /** Reschedules a held event to run now. */
   replan(event: SimEvent): void
   cancel(event: SimEvent): void
 }

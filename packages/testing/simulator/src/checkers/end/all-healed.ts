@@ -3,13 +3,13 @@ import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
 import { eventually } from './eventually.ts'
 
-/** Files that were removed a moment ago may be open a little longer. */
+/** Recently deleted files may stay open a little longer. */
 const REMOVED_FILES_MAX = 16
 
 /**
- * L1: after healing all brokers are unfenced and know the same metadata, and every partition is led within its full ISR. P17:
- * none moves any more, and brokers that it has left have deleted its log.
- * L2: nothing was left behind: no file is open twice or for nothing, and no bytes wait for a disk.
+ * L1: after healing, all brokers are unfenced and have the same metadata, and every partition has a leader and a full
+ * ISR. P17: no reassignment is still running, and former replicas have deleted their logs. L2: nothing has leaked: no
+ * file is open twice or needlessly, and no bytes are waiting to be written.
  */
 export class AllHealed implements Checker {
   readonly name = 'all healed'
@@ -70,7 +70,7 @@ export class AllHealed implements Checker {
     }
   }
 
-  /** Folders of partitions, open or not, that moved away. */
+  /** Checks that no directory remains for a partition that was reassigned away, whether or not its log is open. */
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {

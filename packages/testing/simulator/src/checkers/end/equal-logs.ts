@@ -22,7 +22,7 @@ interface ReadLog {
   readonly records: Buffer
 }
 
-/** P10: once everything is healed, all copies of a partition are equal, byte for byte, from where all have them. */
+/** P10: after healing, all replicas of a partition are byte-for-byte identical over the range that they all have. */
 export class EqualLogs implements Checker {
   readonly name = 'equal logs'
   readonly #cluster: ObservedCluster
@@ -75,7 +75,7 @@ function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
   throw new Violation('P10', `${name}: replicas differ at byte ${at}: ${what}`)
 }
 
-/** Each broker compacts for itself: only batches that both still have whole are the same. */
+/** Brokers compact independently, so only batches that are still complete on both replicas can be compared. */
 function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   compareEnds(name, left, right)
   const batches = new Map<string, Buffer>()
@@ -88,7 +88,7 @@ function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   }
 }
 
-/** Each broker writes into the end marker of a transaction when it may remove it, by its own clock. */
+/** Each broker stamps a transaction marker with a delete horizon based on its own clock. */
 const hasHorizon = (batch: Buffer): boolean => hasDeleteHorizon(attributesOf(batch))
 
 function compareEnds(name: string, left: ReadLog, right: ReadLog): void {
@@ -109,7 +109,7 @@ function firstDifference(left: Buffer, right: Buffer): number {
   return end
 }
 
-/** The batch that holds the byte. */
+/** Describes the batch that contains the byte at `at`. */
 function describeBatch(records: Buffer, at: number): string {
   for (let start = 0; hasWholeBatch(records, start); start += batchBytesOf(records, start)) {
     if (at >= start + batchBytesOf(records, start)) continue

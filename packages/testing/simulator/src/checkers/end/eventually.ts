@@ -1,10 +1,13 @@
 import { type ObservedCluster, Violation } from '../../types.ts'
 
-/** Between two looks, and in all: what still moves after healing, such as a group that a member left, comes to rest. */
+/**
+ * Poll interval and limit while waiting for activity after healing to settle, such as a rebalance after a member has
+ * left.
+ */
 const POLL_INTERVAL_MS = 250
 const POLLS_MAX = 40
 
-/** Looks again while the cluster is not yet as it should be; the last word counts. */
+/** Retries `check` until it passes. If it never does, the last failure is thrown. */
 export async function eventually({ clock }: ObservedCluster, check: () => Promise<void> | void): Promise<void> {
   for (let looks = 1; ; looks++) {
     try {

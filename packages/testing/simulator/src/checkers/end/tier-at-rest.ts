@@ -5,16 +5,19 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/** A leader that stays in the next epoch may hear of it so much later than the first node does. */
+/** A leader that stays leader in the next epoch may learn of that epoch this much later than the first node. */
 const HANDOVER_MS = 500
 
-/** O4: after healing the bucket has every closed segment from the log start on. O5: it has nothing below the log start. */
+/**
+ * O4: after healing, the bucket has every closed segment at or above the log start offset. O5: it has nothing below
+ * that offset.
+ */
 export class TierAtRest implements Checker {
   readonly name = 'tier at rest'
   readonly #cluster: ObservedCluster
-  /** By key: how each object that is there has arrived. */
+  /** The upload that created each existing object, by key. */
   readonly #arrivals = new Map<string, BucketChange>()
-  /** By partition: its last leader epoch, and when the first node heard of it. */
+  /** Each partition's latest leader epoch, and when the first node learned of it. */
   readonly #leaderships = new Map<string, { readonly epoch: number; readonly sinceMs: number }>()
 
   constructor(cluster: ObservedCluster) {
@@ -61,7 +64,10 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /** What arrives behind the back of a leader is found by its list after 15 minutes, and no run lasts so long. */
+  /**
+   * A leader discovers objects that it does not know about only when it lists the bucket after 15 minutes, longer than
+   * any run.
+   */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

@@ -6,14 +6,14 @@ import { digestOfText } from '../digest.ts'
 type ResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType]
 
 /**
- * One number for all that an image says, kept up to date by deltas: the sum over its parts, which no order of things
- * changes. Each delta costs what it touches.
+ * An incremental hash of a metadata image. It is the sum of the hashes of the image's parts, so it is independent of
+ * order, and applying a delta costs only as much as the parts that it touches.
  */
 export class ImageDigest {
   readonly #parts = new Map<string, number>()
   #sum = 0
 
-  /** Of an image that was there before anybody watched. */
+  /** Computes the initial digest from a complete image. */
   constructor(image: MetadataImage) {
     this.#put('cluster', digestOfText(image.clusterId ?? ''))
     for (const id of image.brokers.keys()) this.#putBroker(image, id)
@@ -32,7 +32,7 @@ export class ImageDigest {
     for (const topic of delta.removedTopics) this.#remove(topic)
     for (const { after } of delta.partitions) this.#putPartition(after)
     for (const id of delta.brokers) this.#putBroker(image, id)
-    // Broker configs are left to the comparison at the end: an image cannot list who has any.
+    // Broker configs are compared only at the end of the run, because an image cannot list which brokers have configs.
     for (const { type, name } of delta.configs) if (type === TOPIC_RESOURCE) this.#putConfig(image, type, name)
     if (delta.aclsChanged) this.#putAcls(image)
   }
@@ -61,7 +61,7 @@ export class ImageDigest {
   }
 
   #put(key: string, digest: number): void {
-    // Keys are mixed in, so that two parts that swap their states do not cancel out.
+    // Keys are mixed into the hash, so that swapping the states of two parts changes the sum.
     const part = digest === 0 ? 0 : digestOfText(key, digest)
     this.#sum = (this.#sum + part - (this.#parts.get(key) ?? 0) + 2 ** 32) % 2 ** 32
     if (part === 0) this.#parts.delete(key)

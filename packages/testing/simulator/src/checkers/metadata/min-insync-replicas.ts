@@ -4,7 +4,7 @@ import { MIN_INSYNC_REPLICAS_DEFAULT } from '../../types.ts'
 
 const key = 'min.insync.replicas'
 
-/** `min.insync.replicas` of the topic, however many replicas there are. */
+/** The topic's `min.insync.replicas`, regardless of the number of replicas. */
 export function minInsyncReplicasOf({ topic }: PartitionImage, image: MetadataImage): number {
   const text =
     image.configOverrides(ConfigResourceType.topic, topic).get(key) ??

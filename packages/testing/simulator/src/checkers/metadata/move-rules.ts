@@ -10,14 +10,15 @@ import { type Checker, type ObservedNode, Violation } from '../../types.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P16, as the controller decides it: replicas go only when those that stay have every committed record and are enough for
- * writes, or with the move that brought them, and always with a new leader epoch.
+ * P16, checked on the controller's decisions: replicas are removed only if the remaining ones have every committed
+ * record and are enough for writes, or if the reassignment that added them is cancelled. A removal always bumps the
+ * leader epoch.
  */
 export class MoveRules implements Checker {
   readonly name = 'moves'
-  /** How far the history is known: the first node to get there shows it. */
+  /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
-  /** The moves at that point. */
+  /** The reassignments in progress at that index. */
   readonly #moving = new Map<string, Reassignment>()
 
   applied(_node: ObservedNode, { partitions }: MetadataDelta, image: MetadataImage): void {
@@ -37,7 +38,7 @@ export class MoveRules implements Checker {
 interface Step {
   readonly before: PartitionImage
   readonly after: PartitionImage
-  /** The replicas before the move, if there is one. */
+  /** The replicas before the reassignment, if one is in progress. */
   readonly original: readonly BrokerId[]
   readonly is: Reassignment | undefined
   readonly image: MetadataImage

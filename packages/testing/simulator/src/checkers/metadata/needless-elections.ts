@@ -3,7 +3,7 @@ import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { RaftMessage } from 'raft-ts'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
 
-/** E1: while processes are slow and nothing else is wrong, no partition gets another leader, and nobody stands for controller. */
+/** E1: if slow processes are the only fault, no partition changes its leader and no controller election starts. */
 export class NeedlessElections implements Checker {
   readonly name = 'needless elections'
   readonly #cluster: ObservedCluster

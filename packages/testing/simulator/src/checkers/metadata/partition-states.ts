@@ -4,12 +4,12 @@ import { type Checker, type ObservedNode, Violation } from '../../types.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P1, as the controller decides it: a leader epoch has one leader, and leader epoch and partition epoch only grow. P9: with
- * min.insync.replicas in sync nobody is eligible besides, and a fenced broker is in no ISR.
+ * P1, checked on the controller's decisions: a leader epoch has one leader, and leader and partition epochs only
+ * increase. P9: the ELR is empty while the ISR has min.insync.replicas members, and a fenced broker is in no ISR.
  */
 export class PartitionStates implements Checker {
   readonly name = 'partition states'
-  /** How far the history is known: the first node to get there shows it. */
+  /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
 
   applied(_node: ObservedNode, delta: MetadataDelta, image: MetadataImage): void {

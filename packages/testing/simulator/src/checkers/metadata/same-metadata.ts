@@ -14,14 +14,14 @@ interface Known {
 }
 
 /**
- * R8 and P2: the metadata of every broker is that of a prefix of one history, whether it came by entries or by
- * snapshots; and what has been applied in a process is never taken back.
+ * R8 and P2: every broker's metadata corresponds to a prefix of the same history, whether it was built from entries or
+ * snapshots, and a process never rolls back metadata that it has applied.
  */
 export class SameMetadata implements Checker {
   readonly name = 'same metadata'
   readonly #cluster: ObservedCluster
   readonly #replayed = new Map<number, Replayed>()
-  /** By index of the metadata log. */
+  /** The first digest seen at each metadata log index. */
   readonly #known = new Map<number, Known>()
 
   constructor(cluster: ObservedCluster) {
@@ -48,7 +48,7 @@ export class SameMetadata implements Checker {
     this.#compare(node, replayed)
   }
 
-  /** Everything that images can say, in whatever order they say it. */
+  /** Compares the complete contents of the images, ignoring order. */
   atEnd(): void {
     const [first, ...others] = this.#cluster.nodes.flatMap(({ id, running }) =>
       running === undefined

@@ -17,8 +17,9 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Follows the batches of every copy by their headers, as they are appended, truncated and committed, for the rules of
- * BatchIdentity. Compacted topics are left out: a follower may get other batches of them than the leader once had.
+ * Tracks the batch headers of every replica as batches are appended, truncated and committed, for the BatchIdentity
+ * rules. Compacted topics are excluded, because a follower may receive different batches than the leader originally
+ * had.
  */
 export class BatchFollower implements PartitionRule {
   readonly #identity: BatchIdentity
@@ -30,7 +31,7 @@ export class BatchFollower implements PartitionRule {
   opened(hosted: HostedLog): void {
     const { copy, log } = hosted
     if (isCompacted(log.config)) copy.batches = undefined
-    // What a crash took is no truncation; what it may not take is for others to say.
+    // Data lost in a crash is not a truncation. Other rules check what a crash may lose.
     cut(hosted)
     if (endOf(hosted) !== hosted.logEnd) copy.batches = undefined
     this.#commit(hosted, 0)
@@ -45,7 +46,7 @@ export class BatchFollower implements PartitionRule {
 
   #append(hosted: HostedLog, from: number): void {
     const { copy, log, logEnd, localStart } = hosted
-    // The log began anew beyond its old end.
+    // The log was restarted at an offset past its old end.
     if (localStart > from) copy.batches = leftOut(hosted)
     const start = Offset(Math.max(from, localStart))
     if (start >= logEnd) return
@@ -67,7 +68,7 @@ export class BatchFollower implements PartitionRule {
     for (let index = batches.length - 1; index >= 0; index--) {
       const batch = batches[index]!
       if (batch.lastOffset >= highWatermark) continue
-      // A log that began anew has nothing below its start, whatever was there before.
+      // A restarted log has nothing below its start offset, regardless of what it contained before.
       if (batch.lastOffset < Math.max(from, logStart)) return
       if (leaderEpoch < 0) this.#identity.believed(hosted, batch)
       else this.#identity.committed(hosted, batch)
@@ -75,14 +76,17 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
-/** A log that begins after the tier counts the batches there as its own: it must know their transactions. */
+/**
+ * A log that starts after the tiered data still includes the tiered batches logically, so it must know their
+ * transactions.
+ */
 function leftOut({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)
     .sort((left, right) => left.baseOffset - right.baseOffset)
 }
 
-/** Drops the batches that are not in the log any more, and returns them. */
+/** Removes and returns the batches that are no longer in the log. */
 function cut({ copy, logEnd }: HostedLog): readonly Batch[] {
   const { batches } = copy
   if (batches === undefined) return []

@@ -1,7 +1,7 @@
 import { Violation } from '../../types.ts'
 import { type Batch, type HostedLog, type PartitionHistory, whereOf } from './history.ts'
 
-/** Above every leader epoch of a run, so that offset and epoch make one exact number. */
+/** Higher than any leader epoch in a run, so that an offset and an epoch can be combined into one exact number. */
 const EPOCHS_MAX = 2 ** 20
 
 interface Known extends Batch {
@@ -9,8 +9,8 @@ interface Known extends Batch {
 }
 
 /**
- * What batches there are, and which of them are committed. P10: of one offset and leader epoch there is one batch, on all
- * nodes and for ever. P11: a committed batch is not truncated. P13: what is committed at an offset is never another batch.
+ * Tracks which batches exist and which are committed. P10: an offset and leader epoch identify the same batch on all
+ * nodes, forever. P11: a committed batch is never truncated. P13: the batch committed at an offset never changes.
  */
 export class BatchIdentity {
   readonly #known = new WeakMap<PartitionHistory, Map<number, Known>>()
@@ -30,14 +30,14 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
-    // A follower that has fallen behind the files of its leader begins anew after the tier.
+    // A follower that has fallen behind its leader's local segments restarts its log after the tiered data.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`
     throw new Violation('P11', `${whereOf(hosted)} truncated ${gone}`)
   }
 
-  /** A leader shows the batch to consumers. */
+  /** Called when a leader exposes the batch to consumers. */
   committed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
     const before = history.committed.get(batch.baseOffset)
@@ -51,7 +51,7 @@ export class BatchIdentity {
     if (batch.baseOffset >= (exposure.lastBatch?.baseOffset ?? 0)) exposure.lastBatch = batch
   }
 
-  /** A follower takes the batch for committed. */
+  /** Called when a follower considers the batch committed. */
   believed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
     const committed = history.committed.get(batch.baseOffset)

@@ -3,7 +3,7 @@ import { Violation } from '../../types.ts'
 import { type HostedLog, type LogPosition, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
-/** P11: the leader epochs of a log are strictly increasing, each in its turn and where it begins. */
+/** P11: a log's leader epochs and their start offsets are strictly increasing. */
 export class EpochCacheOrder implements PartitionRule {
   opened(hosted: HostedLog): void {
     check(hosted)
@@ -18,7 +18,7 @@ export class EpochCacheOrder implements PartitionRule {
   }
 }
 
-/** Walks from the newest epoch down: each ends where the next one begins. */
+/** Iterates from the newest epoch to the oldest. Each epoch ends where the next one starts. */
 function check(hosted: HostedLog): void {
   const { log } = hosted
   let newer = log.endOffsetForEpoch(LeaderEpoch(Number.MAX_SAFE_INTEGER))
@@ -30,7 +30,7 @@ function check(hosted: HostedLog): void {
   for (let isLast = true; ; isLast = false) {
     const older = log.endOffsetForEpoch(LeaderEpoch(newer.epoch - 1))
     if (older === undefined) return
-    // An epoch that appended nothing begins at the end of the log.
+    // An epoch without records starts at the log end offset.
     const inOrder = older.endOffset < newer.endOffset || (isLast && older.endOffset === newer.endOffset)
     if (older.epoch >= newer.epoch || !inOrder) {
       const epochs = `epoch ${older.epoch} ends at ${older.endOffset}, epoch ${newer.epoch} at ${newer.endOffset}`

@@ -3,13 +3,13 @@ import { ConfigResourceType } from '@gregor/config'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 import type { PartitionHistory } from './history.ts'
 
-/** What the metadata log says of partitions, as far as any node has applied it. */
+/** The partition states in the metadata log, up to the highest index that any node has applied. */
 export class Histories {
   readonly #histories = new Map<string, PartitionHistory>()
   readonly #onChanged: (history: PartitionHistory) => void
   #index = 0
 
-  /** `onChanged` is told of each state of a partition once, by the first node that gets there. */
+  /** `onChanged` is called once for each partition state, when the first node applies it. */
   constructor(onChanged: (history: PartitionHistory) => void) {
     this.#onChanged = onChanged
   }
@@ -18,7 +18,7 @@ export class Histories {
     return this.#histories.get(key)
   }
 
-  /** What a process had applied when it came up. */
+  /** Records the metadata that a process had already applied when it started. */
   noteImage(image: MetadataImage): void {
     if (image.appliedIndex <= this.#index) return
     this.#index = image.appliedIndex
@@ -72,12 +72,12 @@ export function keyOf(topicId: TopicId, partition: PartitionIndex): string {
   return `${topicId} ${partition}`
 }
 
-/** A snapshot may have shown a later state already. */
+/** A snapshot may already have revealed a later state. */
 function noteLeader({ leaders }: PartitionHistory, { leaderEpoch, leader }: PartitionImage): void {
   if (!leaders.has(leaderEpoch)) leaders.set(leaderEpoch, leader)
 }
 
-/** Whether losses are allowed by configuration. */
+/** Records whether the topic's config permits data loss. */
 function noteConfig(history: PartitionHistory, image: MetadataImage): void {
   const topic = image.configOverrides(ConfigResourceType.topic, history.state.topic)
   const brokers = image.configOverrides(ConfigResourceType.broker, '')

@@ -8,60 +8,62 @@ export interface Batch {
   readonly baseOffset: number
   readonly lastOffset: number
   readonly epoch: number
-  /** Over all of the batch that never changes once it is stored. */
+  /** Checksum over the parts of the batch that never change once it is stored. */
   readonly crc: number
-  /** Of a batch in a transaction, or of the marker that ends one. */
+  /** Set for a transactional batch or a transaction marker. */
   readonly transaction?: { readonly producerId: number; readonly ends: boolean } | undefined
 }
 
-/** What is known of one node's copy of a partition, over all its processes on one disk. */
+/** The known state of one node's replica on one disk, across process restarts. */
 export interface Copy {
   readonly nodeId: number
-  /** Names the disk: wipes of the node before it. */
+  /** Identifies the disk by the number of times the node had been wiped before. */
   readonly wipes: number
-  /** Everything below it has been durable here, and was not truncated since. */
+  /** All records below this offset were made durable on this replica and have not been truncated since. */
   durable: number
-  /** As it was when the node was looked at last. */
+  /** The log start offset when the node was last observed. */
   logStart: number
   logEnd: number
-  /** In order; undefined when some were missed. */
+  /** The batches in offset order, or undefined if some were not observed. */
   batches: Batch[] | undefined
 }
 
-/** What the leader of one epoch has shown as committed. */
+/** What the leader of one epoch has exposed as committed. */
 export interface Exposure {
   readonly leaderEpoch: number
-  /** Its highest high watermark. */
+  /** The highest high watermark in that epoch. */
   end: number
   lastBatch: Batch | undefined
 }
 
-/** What became of one partition, seen from outside of all nodes. */
+/** The history of one partition, as observed from outside the nodes. */
 export interface PartitionHistory {
   readonly name: string
-  /** As the metadata log says it, as far as any node has applied it. */
+  /** The latest partition state that any node has applied. */
   state: PartitionImage
   readonly leaders: Map<number, number>
   /** The highest high watermark that a leader has ever exposed. */
   committedEnd: number
-  /** The highest log start that a leader has ever exposed. */
+  /** The highest log start offset that a leader has ever exposed. */
   logStart: number
-  /** By leader epoch. */
+  /** What each leader exposed, by leader epoch. */
   readonly exposures: Map<number, Exposure>
-  /** By base offset: the epoch of the batch that is committed there. */
+  /** The leader epoch of each committed batch, by base offset. */
   readonly committed: Map<number, number>
   readonly copies: Map<number, Copy>
-  /** By key: what the bucket has of it. */
+  /** The partition's objects in the bucket, by key. */
   readonly objects: Map<string, TierObject>
-  /** By base offset: the batches that the bucket has, or had. */
+  /** The batches that were ever uploaded to the bucket, by base offset. */
   readonly uploaded: Map<number, Batch>
-  /** Nodes that were without a replica at some time, so that their next one began anew. */
+  /** Nodes that stopped being a replica at some point, so that a later replica started with an empty log. */
   readonly left: Set<number>
-  /** Neither unclean elections nor acknowledgements before the flush were ever allowed: nothing committed may go. */
+  /**
+   * True if unclean elections and acknowledgement before flush were never enabled, so no committed record may be lost.
+   */
   strict: boolean
 }
 
-/** An open log of a process, as it was when the process was looked at last. */
+/** An open log in a process, as of the last observation of that process. */
 export interface HostedLog {
   readonly node: ObservedNode
   readonly incarnation: number
@@ -69,27 +71,30 @@ export interface HostedLog {
   readonly log: PartitionLog
   readonly copy: Copy
   logStart: number
-  /** Above `logStart` where the oldest records are only in the bucket. */
+  /** Higher than `logStart` if the oldest records exist only in the bucket. */
   localStart: number
   highWatermark: number
   flushed: number
   logEnd: number
-  /** The epoch in which it leads; -1 = it does not. */
+  /** The epoch in which this replica is leader, or -1 if it is not the leader. */
   leaderEpoch: number
-  /** End of the log when that leadership began. */
+  /** The log end offset when that leader epoch started. */
   epochStart: number
-  /** It leads, and knows all that is committed. */
+  /** Whether the replica is leader and has established its high watermark. */
   serves: boolean
-  /** Its metadata changed within the event: what the leader thinks now need not be what it thought when it acted. */
+  /**
+   * Whether the node's metadata changed during this event, so the leader's current view may differ from the view it
+   * acted on.
+   */
   learned: boolean
 }
 
-/** Where a log was at the look before. */
+/** A log's offsets at the previous observation. */
 export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
- * Whether what a node had of a partition may be gone by right: its log was damaged, its log dir failed or the partition moved
- * away, and the controller counts it out, so that nobody elects it.
+ * Whether a node may legitimately have lost its replica: the log was damaged, its log directory failed or the partition
+ * was reassigned, and the controller no longer considers it electable.
  */
 export function mayHaveBeenRecreated(
   { id, damaged, lostDir }: ObservedNode,
@@ -98,7 +103,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** What leaders of epochs before `leaderEpoch` have shown at most. */
+/** Returns the highest exposure by any leader before `leaderEpoch`. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {
@@ -107,7 +112,7 @@ export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: numb
   return most
 }
 
-/** How a rule calls a log. */
+/** Describes a log for use in violation messages. */
 export function whereOf({ node, history, leaderEpoch }: HostedLog): string {
   return `${history.name} on node ${node.id}${leaderEpoch < 0 ? '' : `, leading in epoch ${leaderEpoch}`}`
 }

@@ -3,9 +3,9 @@ import { exposedBefore, type HostedLog, type LogPosition, whereOf } from './hist
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P7: who is elected in a clean election has everything that any leader before called committed. P12: within a leadership
- * the high watermark only grows, and a leader serves no less than those before it did. P14: a leader stops in the very
- * turn in which it learns of another.
+ * P7: the winner of a clean election has every record that any earlier leader exposed as committed. P12: within a
+ * leader epoch the high watermark only increases, and a leader never serves less than its predecessors did. P14: a
+ * leader steps down in the same event in which it learns of its successor.
  */
 export class LeaderCompleteness implements PartitionRule {
   leads(hosted: HostedLog): void {
@@ -42,7 +42,7 @@ export class LeaderCompleteness implements PartitionRule {
   }
 }
 
-/** P14: to be asked after an event in which the node applied metadata. */
+/** Checks P14. Call this after an event in which the node applied metadata. */
 export function checkFenced(hosted: HostedLog): void {
   const { node, history, leaderEpoch } = hosted
   if (leaderEpoch < 0) return

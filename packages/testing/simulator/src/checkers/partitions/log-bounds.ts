@@ -3,15 +3,16 @@ import { type HostedLog, type LogPosition, mayHaveBeenRecreated, whereOf } from 
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P15: the start of a led log only grows, and never passes the high watermark. P3: what was durable is there when the log
- * is opened again. And the positions of a log are in order.
+ * P15: a leader's log start offset only increases, and never passes the high watermark. P3: durable records are still
+ * present when the log is reopened. Also checks that a log's offsets are correctly ordered.
  */
 export class LogBounds implements PartitionRule {
   opened(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void {
     this.#checkOrder(hosted)
-    // An empty log has nothing to lose: it may have been about to begin anew elsewhere.
+    // An empty log has nothing to lose, and may have been about to restart at another offset.
     if (left === undefined || left.durable <= left.logStart || !hosted.history.strict) return
-    // One that is damaged, or in a log dir that failed, is left as a whole, when the replica does not count; it is never cut.
+    // A log that is damaged or in a failed directory is discarded entirely once the replica is out of the ISR and ELR.
+    // It is never truncated.
     const begunAnew = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)
     if (hosted.logEnd >= left.durable || begunAnew) return
     const lost = `had flushed up to ${left.durable}, but was reopened with end offset ${hosted.logEnd}`

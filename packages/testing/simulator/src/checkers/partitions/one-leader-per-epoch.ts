@@ -3,8 +3,8 @@ import { type HostedLog, type PartitionHistory, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P1: one process leads a partition in a leader epoch, the one that the metadata names. A process that starts again must
- * not resume a leadership (B1).
+ * P1: in each leader epoch, only one process leads a partition, on the broker that the metadata names. A restarted
+ * process must not resume its earlier leadership (B1).
  */
 export class OneLeaderPerEpoch implements PartitionRule {
   readonly #leaders = new WeakMap<

@@ -18,7 +18,7 @@ import type { PartitionRule } from './rule.ts'
 import { StableOffset } from './stable-offset.ts'
 import { TierSafety } from './tier-safety.ts'
 
-/** A replica that a process has, or will have as soon as its log is open. */
+/** A replica that a process hosts, or will host once its log is open. */
 interface Hosting {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -29,12 +29,12 @@ interface Hosting {
 interface Watched {
   readonly incarnation: number
   readonly hostings: Map<string, Hosting>
-  /** In order, since the last look, with the end of the log at that moment. */
+  /** Leadership events since the last observation, in order, each with the log end offset at that moment. */
   readonly leaderships: { readonly event: LeadershipEvent; readonly logEnd: number }[]
   learned: boolean
 }
 
-/** Follows logs, leaderships and the metadata of partitions on all nodes, for the rules P1 to P15 and O1 to O3. */
+/** Tracks logs, leadership and partition metadata on all nodes, for the rules P1 to P15 and O1 to O3. */
 export class PartitionChecker implements Checker {
   readonly name = 'partitions'
   readonly #histories: Histories
@@ -116,7 +116,7 @@ export class PartitionChecker implements Checker {
     if (watched.learned) checkAllFenced(watched)
   }
 
-  /** The node has a replica, or has one no more. */
+  /** Records that the node has gained or lost a replica. */
   #host(node: ObservedNode, state: PartitionImage): void {
     const { topicId, partition } = state
     const key = keyOf(topicId, partition)
@@ -147,7 +147,7 @@ export class PartitionChecker implements Checker {
     for (const rule of this.#rules) rule.moved?.(hosted, { logStart, localStart, highWatermark, flushed, logEnd })
   }
 
-  /** After the logs, so that what they lead is looked at as it is. */
+  /** Runs after the logs have been observed, so that the rules see each new leader's current log. */
   #takeLeaderships({ hostings, leaderships }: Watched): void {
     for (const { event, logEnd } of leaderships.splice(0)) {
       const hosted = hostings.get(keyOf(event.topicId, event.partition))?.hosted
@@ -157,7 +157,7 @@ export class PartitionChecker implements Checker {
       hosted.epochStart = logEnd
       if (!event.leading) continue
       for (const rule of this.#rules) rule.leads?.(hosted)
-      // What it had as a follower it shows to clients now.
+      // The new leader now exposes to clients the records that it had as a follower.
       const shown = Math.min(hosted.highWatermark, hosted.history.committedEnd)
       noteExposed(hosted)
       for (const rule of this.#rules) rule.moved?.(hosted, { ...hosted, highWatermark: shown })

@@ -2,7 +2,7 @@ import type { PartitionLog } from '@gregor/log'
 import type { ObservedNode } from '../../types.ts'
 import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
-/** A log that a process has just opened, on the copy that its disk had. */
+/** Starts tracking a log that a process has just opened from the replica on its disk. */
 export function hostedLog(options: {
   readonly node: ObservedNode
   readonly history: PartitionHistory
@@ -35,14 +35,14 @@ export function hasMoved({ log, logEnd, highWatermark, flushed, logStart, localS
   )
 }
 
-/** What was flushed once stays durable, whatever a later process counts as flushed, until it is truncated. */
+/** Flushed data stays durable until it is truncated, even if a later process reports a lower flushed offset. */
 export function noteCopy({ copy, flushed, logEnd, logStart }: HostedLog): void {
   copy.durable = Math.max(flushed, Math.min(copy.durable, logEnd))
   copy.logStart = logStart
   copy.logEnd = logEnd
 }
 
-/** Of a log that has failed: one sync may have ended well in the very event in which the next write failed. */
+/** Handles a failed log: a sync may have succeeded in the same event in which the next write failed. */
 export function noteLastFlush(hosted: HostedLog): void {
   const { log, copy, flushed } = hosted
   if (log.flushedOffset <= flushed) return
@@ -50,7 +50,7 @@ export function noteLastFlush(hosted: HostedLog): void {
   copy.durable = Math.max(copy.durable, log.flushedOffset)
 }
 
-/** What a leader shows to clients. */
+/** Records what a leader exposes to clients. */
 export function noteExposed({ history, leaderEpoch, highWatermark, logStart }: HostedLog): void {
   if (leaderEpoch < 0) return
   if (highWatermark > history.committedEnd) history.committedEnd = highWatermark

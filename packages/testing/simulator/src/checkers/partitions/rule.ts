@@ -1,17 +1,19 @@
 import type { TierObject } from '@gregor/tier/core/object-keys'
 import type { HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
-/** One invariant of partitions. Logs are looked at after each event of their node. */
+/** One partition invariant. Logs are observed after each event on their node. */
 export interface PartitionRule {
-  /** A process has opened a log. `left`: how an earlier process left it on this disk; undefined = there was none. */
+  /**
+   * Called when a process opens a log. `left` is the state in which an earlier process left it on this disk, if any.
+   */
   opened?(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void
-  /** Something of the log's position changed since the last look. The copy is as it is now. */
+  /** Called when the log's offsets have changed since the last observation. The replica state is already updated. */
   moved?(hosted: HostedLog, before: LogPosition): void
-  /** The node has begun to lead, in `hosted.leaderEpoch`. */
+  /** Called when the node becomes leader, in `hosted.leaderEpoch`. */
   leads?(hosted: HostedLog): void
-  /** The metadata log has another state of the partition than before, seen here for the first time. */
+  /** Called the first time that a new state of the partition appears in the metadata log. */
   changed?(history: PartitionHistory): void
-  /** A segment has arrived in the bucket. */
+  /** Called when a segment has been stored in the bucket. */
   stored?(history: PartitionHistory, object: TierObject, records: Buffer): void
   deleted?(history: PartitionHistory, object: TierObject): void
 }

@@ -3,8 +3,8 @@ import { type Batch, type HostedLog, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * T3: a leader shows readers of committed data everything below the first offset of the oldest transaction that is open, or
- * whose end is not committed yet, and nothing beyond the high watermark.
+ * T3: a leader exposes to read_committed consumers everything below the first offset of the oldest transaction that is
+ * open or whose marker is not yet committed, and nothing past the high watermark.
  */
 export class StableOffset implements PartitionRule {
   moved(hosted: HostedLog): void {
@@ -17,7 +17,7 @@ export class StableOffset implements PartitionRule {
   }
 }
 
-/** Undefined = there are no transactions. */
+/** Returns the expected last stable offset, or undefined if there are no transactions. */
 function stableEnd(batches: readonly Batch[], highWatermark: number): number | undefined {
   const open = new Map<number, number>()
   let end: number | undefined

@@ -7,8 +7,8 @@ import { type HostedLog, type LogPosition, type PartitionHistory, whereOf } from
 import type { PartitionRule } from './rule.ts'
 
 /**
- * O1: a replica is without records only if the bucket has them. O2: the bucket has only committed records. O3: it loses none that
- * a replica which may lead counts to its log.
+ * O1: a replica may be missing records only if the bucket has them. O2: the bucket contains only committed records. O3:
+ * the bucket never loses records that are part of an electable replica's log.
  */
 export class TierSafety implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -51,7 +51,7 @@ export class TierSafety implements PartitionRule {
     for (const member of [...history.state.isr, ...history.state.elr]) {
       const copy = history.copies.get(member)
       if (copy?.wipes !== this.#cluster.node(member).wipes || copy.logStart >= object.endOffset) continue
-      // What has begun anew is no member for long, and another object may have the same records.
+      // A replica whose log was recreated is about to leave the ISR, and another object may cover the same records.
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
       const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
       throw new Violation('O3', `${nameOf(history, object)} is deleted, but ${needs}`)
@@ -59,7 +59,7 @@ export class TierSafety implements PartitionRule {
   }
 }
 
-/** A follower may not have heard yet that the log starts later. */
+/** A follower may not yet know that the log start offset has advanced. */
 function checkCovered(hosted: HostedLog): void {
   const { history, logStart, localStart } = hosted
   const lacking = coveredFrom(history.objects.values(), Math.max(logStart, history.logStart))

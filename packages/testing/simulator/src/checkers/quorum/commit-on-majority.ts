@@ -3,18 +3,19 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
 /**
- * R7: an entry that a member acknowledged is on its disk; a leader moves the commit index over an entry of its own term
- * that the disks of a majority hold (Raft §5.4.2).
+ * R7: an entry that a member has acknowledged is on its disk, and a leader advances the commit index only to an entry
+ * of its own term that is on a majority of disks (Raft §5.4.2).
  *
- * An acknowledgement of an earlier term than the disk's may be about an entry that was written together with what a later
- * leader put in its place. That is as if it had left before: the member voted, or heard of the later leader, with the
- * entry in its log, so a majority that acknowledged it still shares a member with every later majority.
+ * An acknowledgement from a term older than the disk's may refer to an entry that was written together with a later
+ * leader's replacement. This is equivalent to the acknowledgement having been sent earlier: the member had the entry in
+ * its log when it voted or learned of the later leader, so any majority that acknowledged it still intersects every
+ * later majority.
  */
 export class CommitOnMajority implements QuorumRule {
   readonly #members: ReadonlyMap<number, Member>
-  /** How far anybody knew of commits. */
+  /** The highest commit index known to any member. */
   #committed = 0
-  /** How far a leader has told of commits. */
+  /** The highest commit index that any leader has announced. */
   #reported = 0
 
   constructor(members: ReadonlyMap<number, Member>) {
@@ -34,11 +35,14 @@ export class CommitOnMajority implements QuorumRule {
     if (now.commitIndex <= this.#committed) return
     this.#committed = now.commitIndex
     const led = now.role === 'leader' && before?.role === 'leader' && before.term === now.term
-    // The membership that counted is not known any more when it changed together with the commit index.
+    // If the membership changed together with the commit index, the membership that applied to the commit is unknown.
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader tells of a commit at once, before anybody can look at it: what is news is an entry of its own term. */
+  /**
+   * A leader announces a commit before it can be observed, so check here that a newly committed entry is from the
+   * leader's own term.
+   */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNews = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)
@@ -62,7 +66,7 @@ export class CommitOnMajority implements QuorumRule {
     }
   }
 
-  /** Who lost its disk may have acknowledged the entry before. */
+  /** A voter that has lost its disk may have acknowledged the entry before the loss. */
   #holds(voter: number, index: number, term: number): boolean {
     const member = this.#members.get(voter)
     return member !== undefined && (member.wipes > 0 || member.log.term(index) === term)

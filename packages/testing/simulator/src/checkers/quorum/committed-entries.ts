@@ -7,17 +7,17 @@ import type { Member, QuorumRule, Written } from './rule.ts'
  * different entries at one index.
  */
 export class CommittedEntries implements QuorumRule {
-  /** By index: the term of the entry that is committed there. */
+  /** The term of each committed entry, by index. */
   readonly #terms = new Map<number, number>()
-  /** By term: how far somebody of that term knew of the commit. */
+  /** The highest commit index known to any member in each term. */
   readonly #endByTerm = new Map<number, number>()
-  /** How far a member's committed entries were compared. */
+  /** The index up to which each member's committed entries have been compared. */
   readonly #compared = new WeakMap<Member['log'], number>()
 
   observed(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     const becameLeader = now.role === 'leader' && (before?.role !== 'leader' || before.term !== now.term)
     if (becameLeader) this.#checkLeader(member, now)
-    // In memory the end of the log may be another one than on disk already.
+    // The tail of the in-memory log may already differ from the log on disk.
     this.#compare(member, Math.min(now.commitIndex, now.durableIndex))
     if (now.commitIndex > (this.#endByTerm.get(now.term) ?? 0)) this.#endByTerm.set(now.term, now.commitIndex)
   }
@@ -56,7 +56,7 @@ export class CommittedEntries implements QuorumRule {
     }
   }
 
-  /** By log matching, the last committed entry vouches for those before it. */
+  /** By the log matching property, checking the last committed entry covers all earlier entries. */
   #checkLeader({ node, log }: Member, now: RaftStatus): void {
     const end = this.#committedBefore(now.term)
     if (now.lastIndex < end) {

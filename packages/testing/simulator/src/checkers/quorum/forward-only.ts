@@ -2,7 +2,10 @@ import type { RaftStatus } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
-/** R8: within a process term, commit index and applied index never go back, and nothing is applied before it is committed. */
+/**
+ * R8: within one process, the term, commit index and applied index never decrease, and no entry is applied before it is
+ * committed.
+ */
 export class ForwardOnly implements QuorumRule {
   observed({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     if (now.appliedIndex > now.commitIndex) {

@@ -8,12 +8,12 @@ interface Known {
   readonly node: number
 }
 
-/** Above every term of a run, so that index and term make one exact number. */
+/** Higher than any term in a run, so that an index and a term can be combined into one exact number. */
 const TERMS_MAX = 2 ** 20
 
 /**
- * R3: entries of one index and term are the same everywhere, and so is all before them (Raft §5.3). The entry before is
- * compared by its term; that says the rest by induction.
+ * R3: entries with the same index and term are identical on all members, and so are all preceding entries (Raft §5.3).
+ * Only the previous entry's term is compared, and the rest follows by induction.
  */
 export class LogMatching implements QuorumRule {
   readonly #known = new Map<number, Known>()

@@ -3,8 +3,9 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
 /**
- * R1: at most one leader per term (Raft §5.2). R11: a member never leads in a term in which it led before a restart; it
- * cannot know what it promised then. Who sends as a leader counts as one.
+ * R1: there is at most one leader per term (Raft §5.2). R11: after a restart, a member never leads in a term in which
+ * it led before, because it cannot know what it promised then. Any member that sends leader messages is considered a
+ * leader.
  */
 export class OneLeaderPerTerm implements QuorumRule {
   readonly #leaders = new Map<number, { readonly id: number; readonly incarnation: number }>()

@@ -2,7 +2,7 @@ import type { RaftStatus } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
-/** R9: no log holds more than one membership change that is not committed yet (Raft thesis §4.1). */
+/** R9: no log contains more than one uncommitted membership change (Raft thesis §4.1). */
 export class OneMembershipChange implements QuorumRule {
   #committed = 0
 

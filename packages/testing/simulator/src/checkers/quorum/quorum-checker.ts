@@ -18,11 +18,14 @@ interface WatchedMember extends Member {
   wipes: number
   incarnation: number
   status: RaftStatus | undefined
-  /** It has written or applied something since the last look. Nothing that rules look for changes without a write. */
+  /**
+   * Whether the member has written or applied anything since the last observation. Nothing that the rules check changes
+   * without a write.
+   */
   isDirty: boolean
 }
 
-/** Follows what members of the metadata quorum write, say and apply, for the rules R1 to R9 and R11. */
+/** Tracks what the members of the metadata quorum write, send and apply, for the rules R1 to R9 and R11. */
 export class QuorumChecker implements Checker {
   readonly name = 'quorum'
   readonly #members = new Map<number, WatchedMember>()
@@ -95,7 +98,7 @@ export class QuorumChecker implements Checker {
   }
 }
 
-/** Does to the model what the write did to the disk; returns what is not there any more. */
+/** Applies a disk write to the model, and returns the entries that it removed. */
 function store({ node, log }: WatchedMember, { snapshot, entries }: RaftWrite): readonly StoredEntry[] {
   if (snapshot !== undefined) log.install(snapshot)
   const replaced = entries.flatMap((entry) => storeOne(node, log, entry))

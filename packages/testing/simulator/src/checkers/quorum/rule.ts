@@ -3,30 +3,30 @@ import type { RaftMessage, RaftStatus } from 'raft-ts'
 import type { ObservedNode } from '../../types.ts'
 import type { StoredEntry, StoredLog } from './stored-log.ts'
 
-/** A member of the quorum over all its processes. */
+/** A quorum member, across process restarts. */
 export interface Member {
   readonly node: ObservedNode
-  /** What its disk holds; a new one after a wipe. */
+  /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** Names the log on it: how often the node lost the one before, with its disk or without. */
+  /** Identifies the log by how often the node has lost its log before, with or without its disk. */
   readonly wipes: number
   readonly incarnation: number
-  /** As of the last look at this process; undefined = none yet. */
+  /** The status at the last observation of this process, or undefined before the first. */
   readonly status: RaftStatus | undefined
 }
 
-/** What a write left, besides the member's log. */
+/** The effects of a write, in addition to the updated log. */
 export interface Written {
   readonly write: RaftWrite
-  /** Entries that are not there any more, or are others now. */
+  /** Entries that the write removed or replaced. */
   readonly removed: readonly StoredEntry[]
 }
 
-/** One invariant of the quorum. Members are looked at after each event in which they did something. */
+/** One quorum invariant. Members are observed after each event in which they were active. */
 export interface QuorumRule {
   observed?(member: Member, now: RaftStatus, before: RaftStatus | undefined): void
   sent?(member: Member, message: RaftMessage): void
-  /** The member's log has the write already. */
+  /** Called after the write has been applied to the member's log. */
   written?(member: Member, written: Written): void
   applied?(member: Member, index: number): void
 }

@@ -1,7 +1,7 @@
 import type { Entry } from 'raft-ts'
 import { digestOf } from '../digest.ts'
 
-/** An entry as a disk holds it, without its bytes. */
+/** A stored entry, without its payload. */
 export interface StoredEntry {
   readonly index: number
   readonly term: number
@@ -10,15 +10,15 @@ export interface StoredEntry {
 }
 
 /**
- * What one disk durably holds of the metadata log, as its writes said. Compaction is not followed: what was stored once
- * and never overwritten counts as held.
+ * Models the durable metadata log on one disk, based on the observed writes. Compaction is ignored: an entry that was
+ * stored and never overwritten is considered present.
  */
 export class StoredLog {
   #baseIndex: number
   #baseTerm: number | undefined
   #entries: StoredEntry[] = []
 
-  /** The first members of a group begin as if after an entry 1 of term 1, which holds the membership. */
+  /** The initial members start as if they had an entry 1 in term 1 that contains the membership. */
   constructor(base: { readonly index: number; readonly term: number } = { index: 1, term: 1 }) {
     this.#baseIndex = base.index
     this.#baseTerm = base.term
@@ -28,7 +28,7 @@ export class StoredLog {
     return this.#baseIndex + this.#entries.length
   }
 
-  /** Of the entry at `index`, or at the end of the snapshot; undefined when it is not there, or nothing is known. */
+  /** Returns the term of the entry or snapshot at `index`, or undefined if it is absent or unknown. */
   term(index: number): number | undefined {
     return index === this.#baseIndex ? this.#baseTerm : this.entry(index)?.term
   }
@@ -37,19 +37,19 @@ export class StoredLog {
     return this.#entries[index - this.#baseIndex - 1]
   }
 
-  /** Entries that change the membership, after `index`. */
+  /** Returns the membership change entries after `index`. */
   configsAfter(index: number): readonly StoredEntry[] {
     return this.#entries.slice(Math.max(index - this.#baseIndex, 0)).filter(({ config }) => config)
   }
 
-  /** A snapshot replaces everything. */
+  /** Installing a snapshot replaces the whole log. */
   install(snapshot: { readonly index: number; readonly term: number }): void {
     this.#baseIndex = snapshot.index
     this.#baseTerm = snapshot.term
     this.#entries = []
   }
 
-  /** Returns the entries that gave way, or undefined when the entry would leave a gap. */
+  /** Returns the overwritten entries, or undefined if the entry would leave a gap. */
   append({ index, term, kind, data }: Entry): readonly StoredEntry[] | undefined {
     if (this.#entries.length === 0 && index <= this.#baseIndex) this.#forgetBase(index)
     if (index > this.lastIndex + 1 || index <= this.#baseIndex) return undefined
@@ -58,7 +58,7 @@ export class StoredLog {
     return removed
   }
 
-  /** The member was added later, and has no first membership. */
+  /** A member that was added later does not have the initial membership entry. */
   #forgetBase(index: number): void {
     this.#baseIndex = index - 1
     this.#baseTerm = undefined

@@ -2,17 +2,18 @@ import { noNode, type RaftMessage } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
-/** The term in which a group starts: nothing has to be remembered of it. */
+/** The initial term of a Raft group, which does not need to be persisted. */
 const FIRST_TERM = 1
 
 /**
- * R6: term and vote are durable before a message reveals them; a disk's term never goes back; and a member has one vote
- * in a term, over all its crashes. A pre-vote asks and answers about a term that nobody is in yet.
+ * R6: term and vote are durable before any message reveals them, the term on a disk never decreases, and a member votes
+ * only once per term, even across crashes. Pre-vote messages are exempt, because they refer to a term that has not
+ * started.
  */
 export class VotesDurable implements QuorumRule {
-  /** By disk and term. */
+  /** The vote cast by each disk in each term. */
   readonly #votes = new Map<string, number>()
-  /** By disk: the term that was written last. */
+  /** The last term written to each disk. */
   readonly #terms = new Map<string, number>()
 
   sent(member: Member, message: RaftMessage): void {
@@ -54,7 +55,7 @@ export class VotesDurable implements QuorumRule {
   }
 }
 
-/** A candidate has voted for itself. */
+/** A vote request implies that the candidate has voted for itself. */
 function voteIn(message: RaftMessage): number | undefined {
   if (message.type === 'vote') return message.from
   return message.type === 'voteResponse' && message.granted ? message.to : undefined
