@@ -7,7 +7,7 @@ const folder = fileURLToPath(new URL('../docs/reference/', import.meta.url))
 const check = process.argv.includes('--check')
 mkdirSync(folder, { recursive: true })
 let stale = 0
-for (const { name, text } of referencePages()) {
+for (const { name, text } of await referencePages()) {
   const path = `${folder}${name}`
   if (!check) writeFileSync(path, text)
   else if (read(path) !== text) {

@@ -1,3 +1,3 @@
 export { defaultCommand } from './program/default-command.ts'
-export { addOperatorCommands } from './program/index.ts'
+export { addCommandsFor, addOperatorCommands } from './program/index.ts'
 export { addMigrate } from './program/migrate.ts'

@@ -1,4 +1,4 @@
-import { addMigrate, addOperatorCommands } from '@gregor/cli'
+import { addCommandsFor, addMigrate, addOperatorCommands } from '@gregor/cli'
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
 import type { DevOptions } from './dev/command.ts'
 import type { RecoverOptions } from './recover/command.ts'
@@ -9,11 +9,13 @@ const USAGE_EXIT_CODE = 2
 
 /**
  * Runs the `gregor` command with the arguments of `argv` (as in process.argv), and sets the exit code. Each command loads its own
- * code when it runs; `--help` and `--version` need none of it.
+ * code when it runs.
  */
 export async function main(argv: readonly string[]): Promise<void> {
   try {
-    await gregorProgram().parseAsync([...argv])
+    const program = gregorProgram()
+    await addCommandsFor(program, argv.slice(2))
+    await program.parseAsync([...argv])
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
     process.exitCode = error.exitCode === 0 ? 0 : USAGE_EXIT_CODE

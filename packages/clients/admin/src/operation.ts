@@ -3,14 +3,15 @@ import type { Session } from './session.ts'
 
 /** The ACL operations that the caller needs, by resource type. An empty object means that any user may run the operation. */
 export interface Permission {
-  /** The HTTP route checks this before it runs the operation. */
   readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
-  /** Brokers check the permissions on named resources, because every request of an operation is sent on behalf of the caller. */
+  /** The HTTP route checks the resource in the input field of the same name. Brokers check other resources, because an operation sends its requests on behalf of the caller. */
   readonly topic?: OneOrMore<
     'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
   >
   readonly group?: OneOrMore<'Describe' | 'DescribeConfigs' | 'AlterConfigs' | 'Delete' | 'Read'>
   readonly transactionalId?: OneOrMore<'Describe' | 'Write'>
+  /** A permission on the cluster that is needed only if the input names a broker. */
+  readonly broker?: 'DescribeConfigs' | 'AlterConfigs'
 }
 
 type OneOrMore<Item> = Item | readonly Item[]

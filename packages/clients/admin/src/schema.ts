@@ -15,6 +15,8 @@ export interface Schema<Value = unknown> {
   readonly minimum?: number
   readonly maximum?: number
   readonly minLength?: number
+  /** Validation counts bytes. Default: 32,767, the limit of a string in a Kafka request. */
+  readonly maxLength?: number
   readonly minItems?: number
   readonly items?: Schema
   readonly properties?: Readonly<Record<string, Schema>>

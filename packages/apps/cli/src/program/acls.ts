@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { AclOptions, ResourceOptions } from '@gregor/admin/acls'
+import type { AclOptions } from '../commands/acls.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, family, onCluster } from './shared.ts'
 
@@ -8,18 +8,18 @@ export function addAcls(program: Command): void {
   clusterCommand(acls, 'list', 'list the ACLs')
     .option('--principal <principal>', 'only those of this principal')
     .action((options: ClusterOptions & { readonly principal?: string }) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/acls')).listAcls(session, options))
+      onCluster(options, async (session) => (await import('../commands/acls.ts')).list(session, options))
     )
   changingCommand(acls, 'add', 'allow or forbid operations on a resource').action(
     (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
       onCluster(options, async (session) =>
-        (await import('@gregor/admin/acls')).addAcls(session, principal, operations, options)
+        (await import('../commands/acls.ts')).add(session, principal, operations, options)
       )
   )
   changingCommand(acls, 'remove', 'remove ACLs, which are named as when they were added').action(
     (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
       onCluster(options, async (session) =>
-        (await import('@gregor/admin/acls')).removeAcls(session, principal, operations, options)
+        (await import('../commands/acls.ts')).remove(session, principal, operations, options)
       )
   )
   resourceCommand(acls, 'check', 'tell whether a user may do something, and which rule decides; exit code 1 = no')
@@ -27,9 +27,9 @@ export function addAcls(program: Command): void {
     .argument('<operation>', operationHelp)
     .option('--host <address>', 'the address from which the user connects', '127.0.0.1')
     .action(
-      (principal: string, operation: string, options: ClusterOptions & ResourceOptions & { readonly host: string }) =>
+      (principal: string, operation: string, options: ClusterOptions & AclOptions) =>
         onCluster(options, async (session) =>
-          (await import('@gregor/admin/acls')).checkAccess(session, principal, operation, options)
+          (await import('../commands/acls.ts')).check(session, principal, operation, options)
         )
     )
 }

@@ -3,51 +3,39 @@ import type { ResourceKind } from '@gregor/admin/configs'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-const kind = (): Argument => new Argument('<kind>').choices(['topic', 'broker', 'group'])
-const name = (): Argument =>
+const kindArgument = (): Argument => new Argument('<kind>').choices(['topic', 'broker', 'group'])
+const nameArgument = (): Argument =>
   new Argument('<name>', 'name of the topic or group, or id of the broker; "default" means all brokers')
 
 export function addConfigs(program: Command): void {
   const configs = family(program, 'configs', 'describe, set and unset the configs of topics, brokers and groups')
   clusterCommand(configs, 'describe', 'show the configs that are set, and where')
-    .addArgument(kind())
-    .addArgument(name())
+    .addArgument(kindArgument())
+    .addArgument(nameArgument())
     .option('--all', 'include configs that have their default value')
-    .action((type: ResourceKind, of: string, options: ClusterOptions & { readonly all?: true }) =>
+    .action((kind: ResourceKind, name: string, options: ClusterOptions & { readonly all?: true }) =>
       onCluster(options, async (session) =>
-        (await import('../commands/configs/describe.ts')).describeConfigs(
-          session,
-          { kind: type, name: of },
-          options.all === true
-        )
+        (await import('../commands/configs.ts')).describe(session, { kind, name, all: options.all })
       )
     )
   clusterCommand(configs, 'set', 'set configs, without changing others')
-    .addArgument(kind())
-    .addArgument(name())
+    .addArgument(kindArgument())
+    .addArgument(nameArgument())
     .addArgument(
       new Argument('<key=value...>').argParser<Record<string, string>>((text, before) => collectPair(text, before))
     )
-    .action((type: ResourceKind, of: string, values: Readonly<Record<string, string>>, options: ClusterOptions) =>
+    .action((kind: ResourceKind, name: string, values: Readonly<Record<string, string>>, options: ClusterOptions) =>
       onCluster(options, async (session) =>
-        (await import('@gregor/admin/configs')).alterConfigs(
-          session,
-          { kind: type, name: of },
-          { set: values, unset: [] }
-        )
+        (await import('../commands/configs.ts')).alter(session, { kind, name, set: values })
       )
     )
   clusterCommand(configs, 'unset', 'remove configs, so that their defaults apply')
-    .addArgument(kind())
-    .addArgument(name())
+    .addArgument(kindArgument())
+    .addArgument(nameArgument())
     .argument('<key...>')
-    .action((type: ResourceKind, of: string, keys: readonly string[], options: ClusterOptions) =>
+    .action((kind: ResourceKind, name: string, keys: readonly string[], options: ClusterOptions) =>
       onCluster(options, async (session) =>
-        (await import('@gregor/admin/configs')).alterConfigs(
-          session,
-          { kind: type, name: of },
-          { set: {}, unset: keys }
-        )
+        (await import('../commands/configs.ts')).alter(session, { kind, name, unset: keys })
       )
     )
 }

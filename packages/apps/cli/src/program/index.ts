@@ -39,3 +39,18 @@ export function addOperatorCommands(program: Command): void {
   addLog(program)
   addCompletion(program)
 }
+
+/** Adds the generated commands, unless `args` names a hand-written command. Only this loads the table of operations. */
+export async function addCommandsFor(program: Command, args: readonly string[]): Promise<void> {
+  if (!isHandWritten(program, args)) (await import('./generated.ts')).addGeneratedCommands(program)
+}
+
+function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boolean {
+  if (word === '--version' || word === '-V') return true
+  const command = parent.commands.find((known) => known.name() === word)
+  if (command === undefined || word === 'completion') return false
+  if (command.commands.length > 0) return isHandWritten(command, rest)
+  // A command without arguments may have generated subcommands, which its help lists.
+  const mayHaveSubcommand = /^(?:[a-z]|-h$|--help$)/.test(rest[0] ?? '')
+  return command.registeredArguments.length > 0 || !mayHaveSubcommand
+}

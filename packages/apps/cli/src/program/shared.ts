@@ -29,6 +29,9 @@ export function clusterCommand(parent: Command, name: string, description: strin
     .option('--json', 'print one JSON document')
 }
 
+export const adminOption = (): Option =>
+  new Option('--admin <host:port>', 'the admin server of a broker; default: the first one that responds')
+
 /** A group of commands; without a subcommand it prints its help. */
 export const family = (parent: Command, name: string, description: string): Command =>
   parent.command(name).description(description)

@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import type { AlterTopicOptions, TrimTopicOptions } from '@gregor/admin/topics'
 import type { ClusterOptions } from '../io/run.ts'
 import { addUndelete } from './restore.ts'
 import { clusterCommand, collect, collectPair, family, onCluster, wholeNumber } from './shared.ts'
@@ -10,7 +9,7 @@ export function addTopics(program: Command): void {
     .option('--internal', 'include internal topics')
     .action((options: ClusterOptions & { readonly internal?: true }) =>
       onCluster(options, async (session) =>
-        (await import('../commands/topics/list.ts')).listTopics(session, { internal: options.internal === true })
+        (await import('../commands/topics/list.ts')).list(session, options)
       )
     )
   clusterCommand(
@@ -21,7 +20,7 @@ export function addTopics(program: Command): void {
     .argument('<topic...>')
     .action((names: readonly string[], options: ClusterOptions) =>
       onCluster(options, async (session) =>
-        (await import('../commands/topics/describe.ts')).describeTopics(session, names)
+        (await import('../commands/topics/describe.ts')).describe(session, names)
       )
     )
   clusterCommand(topics, 'create', 'create a topic, and wait for its leaders')
@@ -40,7 +39,7 @@ export function addTopics(program: Command): void {
     .option('--dry-run', 'only check whether the topic could be created')
     .action((topic: string, options: ClusterOptions) =>
       onCluster(options, async (session) =>
-        (await import('../commands/topics/create.ts')).create(session, { ...options, topic })
+        (await import('../commands/topics/change.ts')).create(session, { ...options, topic })
       )
     )
   clusterCommand(topics, 'alter', 'add partitions, set and remove configs')
@@ -48,22 +47,22 @@ export function addTopics(program: Command): void {
     .option('-p, --partitions <count>', 'new number of partitions', wholeNumber({ min: 1, max: 1e6 }))
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--delete-config <key>', 'remove a config; may be given several times', collect)
-    .action((name: string, options: ClusterOptions & AlterTopicOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/topics')).alterTopic(session, name, options))
+    .action((topic: string, options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('../commands/topics/change.ts')).alter(session, { ...options, topic }))
     )
   clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')
     .argument('<topic>')
-    .requiredOption('--before <offset|latest>', 'first offset to keep; latest = delete all current records', placeInLog)
+    .requiredOption('--before <offset|latest>', 'first offset to keep; latest = delete all current records', offsetOrLatest)
     .option('--partition <number>', 'only this partition', wholeNumber())
-    .action((name: string, options: ClusterOptions & TrimTopicOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/topics')).trimTopic(session, name, options))
+    .action((topic: string, options: ClusterOptions & { readonly before: number | 'latest' }) =>
+      onCluster(options, async (session) => (await import('../commands/topics/change.ts')).trim(session, { ...options, topic }))
     )
   clusterCommand(topics, 'delete', 'delete topics with all their records')
     .argument('<topic...>')
     .action((names: readonly string[], options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/topics')).deleteTopics(session, names))
+      onCluster(options, async (session) => (await import('../commands/topics/change.ts')).remove(session, names))
     )
   addUndelete(topics)
 }
 
-const placeInLog = (text: string): number | 'latest' => (text === 'latest' ? text : wholeNumber()(text))
+const offsetOrLatest = (text: string): number | 'latest' => (text === 'latest' ? text : wholeNumber()(text))

@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander'
-import type { AddUserOptions } from '@gregor/admin/users'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
 
@@ -7,7 +6,7 @@ export function addUsers(program: Command): void {
   const users = family(program, 'users', 'list, add and remove the users that log in by SCRAM')
   clusterCommand(users, 'list', 'list users, and the mechanisms by which they can log in').action(
     (options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/users')).listUsers(session))
+      onCluster(options, async (session) => (await import('../commands/users.ts')).list(session))
   )
   clusterCommand(users, 'add', 'add a user, or change the password; it is typed, or read from standard input')
     .argument('<name>')
@@ -22,12 +21,12 @@ export function addUsers(program: Command): void {
       wholeNumber({ min: 4096, max: 16_384 }),
       4096
     )
-    .action((name: string, options: ClusterOptions & AddUserOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/users')).addUser(session, name, options))
+    .action((name: string, options: ClusterOptions) =>
+      onCluster(options, async (session) => (await import('../commands/users.ts')).add(session, { ...options, user: name }))
     )
   clusterCommand(users, 'remove', 'remove a user, and end the connections')
     .argument('<name>')
     .action((name: string, options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/users')).removeUser(session, name))
+      onCluster(options, async (session) => (await import('../commands/users.ts')).remove(session, name))
     )
 }

@@ -1,9 +1,11 @@
+import { operations } from '@gregor/admin/operations'
 import { content, type Route } from '@gregor/http'
 import { sessionRoutes } from '@gregor/http/server'
 import { registryRoutes } from '@gregor/registry'
 import { restRoutes } from '@gregor/rest'
 import { adminRoutes } from '../node/admin-answers.ts'
 import { routes as consoleRoutes } from './console-routes.ts'
+import { operationRoutes } from './operation-routes.ts'
 import { pageRoutes } from './page-routes.ts'
 import { routes as recoveryRoutes } from './recovery-routes.ts'
 import { routes as shareRoutes } from './share-routes.ts'
@@ -30,6 +32,11 @@ export function routeTable(wiring: Wiring): readonly RouteSection[] {
       title: 'Records, topics and groups',
       introduction: 'The [guide to HTTP](../develop/http.md) has examples.',
       routes: [...restRoutes, ...shareRoutes(wiring), ...tierRoutes(wiring), ...recoveryRoutes(wiring)]
+    },
+    {
+      title: 'Admin API',
+      introduction: 'The [reference of the admin API](admin-api.md) lists the inputs and results.',
+      routes: operationRoutes(operations)
     },
     {
       title: 'Schema registry',

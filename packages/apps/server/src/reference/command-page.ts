@@ -11,7 +11,12 @@ export function commandReference(program: Command): string {
 function section(command: Command, above: string): string {
   const isDefault = command.parent !== null && defaultCommand(command.parent) === command
   const path = isDefault ? above : `${above} ${command.name()}`
-  if (command.commands.length > 0) return command.commands.map((child) => section(child, path)).join('\n')
+  const below = command.commands.map((child) => section(child, path))
+  const isOnlyGroup = below.length > 0 && command.options.length === 0
+  return [...(isOnlyGroup ? [] : [commandText(command, path)]), ...below].join('\n')
+}
+
+function commandText(command: Command, path: string): string {
   const usage = [path, ...command.registeredArguments.map(argumentText), '[options]'].join(' ')
   const options = command.options.filter(({ hidden }) => !hidden)
   // Options that all cluster commands have are described once, above.

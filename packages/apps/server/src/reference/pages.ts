@@ -1,11 +1,14 @@
-import { alertOf, type ConditionId, conditions, runbookOf } from '@gregor/admin/health'
+import { operations } from '@gregor/admin/operations'
 import type { MetricDefinition } from '@gregor/base'
+import { addCommandsFor } from '@gregor/cli'
 import { allBrokerKeys, allClientMetricsKeys, allGroupKeys, allTopicKeys } from '@gregor/config'
 import { advertisedApis, neededAccess } from '@gregor/kafka-api'
 import { ERRORS } from '@gregor/protocol'
 import { gregorProgram } from '../cli.ts'
+import { openApi } from '../http/openapi.ts'
 import { metricTables } from '../metric-tables.ts'
 import { accessText } from './access-text.ts'
+import { adminApiIntroduction, adminApiReference } from './admin-api-page.ts'
 import { commandReference } from './command-page.ts'
 import { configReference } from './config-page.ts'
 import { httpReference } from './http-page.ts'
@@ -27,7 +30,9 @@ const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and chan
 - An error is one line on stderr, with what happened and the next step.`
 
 /** The pages of docs/reference, derived from the tables in code. */
-export function referencePages(): ReferencePage[] {
+export async function referencePages(): Promise<ReferencePage[]> {
+  const program = gregorProgram()
+  await addCommandsFor(program, [])
   return [
     {
       name: 'config-broker.md',
@@ -72,7 +77,7 @@ export function referencePages(): ReferencePage[] {
     { name: 'health.md', text: page('Health conditions', healthIntroduction, healthTable()) },
     {
       name: 'cli.md',
-      text: page('Command line', commandIntroduction, commandReference(gregorProgram()))
+      text: page('Command line', commandIntroduction, commandReference(program))
     },
     {
       name: 'apis.md',
@@ -98,6 +103,8 @@ export function referencePages(): ReferencePage[] {
         httpReference()
       )
     },
+    { name: 'admin-api.md', text: page('Admin API', adminApiIntroduction, adminApiReference(operations)) },
+    { name: 'openapi.json', text: `${JSON.stringify(openApi(operations), undefined, 2)}\n` },
     {
       name: 'errors.md',
       text: page(

@@ -1,49 +1,41 @@
 import { type AclDecision, AclRules, normalHost, superUsersOf } from '@gregor/metadata/acls'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
 import { configsOf } from '../configs/resources.ts'
-import { aclJson } from './list.ts'
-import { anyAcl, readAcls, withoutAuthorizer } from './read.ts'
-import {
-  aclSentence,
-  operationOf,
-  operationText,
-  principalOf,
-  type ResourceOptions,
-  resourceOf,
-  resourceText
-} from './words.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
+import { accessFields, aclEntry, aclOf, entryOf } from './entry.ts'
+import { anyAcl, readAcls } from './read.ts'
+import { aclSentence } from './words.ts'
 
 const superUsers = 'super.users'
 const openByDefault = 'allow.everyone.if.no.acl.found'
 
-/** `gregor acls check`: decides as the brokers do, and says by which rule. */
-export async function checkAccess(
-  session: Session,
-  who: string,
-  what: string,
-  options: ResourceOptions & { readonly host: string }
-): Promise<Report> {
-  const resource = resourceOf(options)
-  const operation = operationOf(what)
-  const principal = principalOf(who)
-  const acls = await readAcls(session, anyAcl)
-  if (acls === undefined) return { json: { allowed: true, rule: 'no authorizer' }, text: `Yes. ${withoutAuthorizer}` }
-  const settings = await authorizerSettings(session)
-  const rules = new AclRules(acls, {
-    superUsers: superUsersOf(settings.get(superUsers) ?? ''),
-    allowsWithoutAcl: settings.get(openByDefault) === 'true'
-  })
-  const actor = { principal, host: normalHost(options.host) }
-  const decision = rules.decide(actor, { operation, resourceType: resource.resourceType }, resource.resourceName)
-  const { allowed, rule } = decision
-  const sentence = `${principal} ${allowed ? 'may' : 'may not'} ${operationText(operation)} on ${resourceText(resource)}`
-  return {
-    json: { allowed, rule: typeof rule === 'string' ? rule : aclJson(rule) },
-    text: `${allowed ? 'Yes' : 'No'}: ${sentence}. ${reasonOf(decision)}`,
-    healthy: allowed
+export const checkAccess = operation({
+  name: 'acls check',
+  summary: 'Checks whether a principal may perform an operation, and returns the rule that decides.',
+  route: 'GET /acls/check',
+  permission: { cluster: ['Describe', 'DescribeConfigs'] },
+  input: s.object({ ...accessFields, host: s.optional(s.name('The IP address of the client. Default: 127.0.0.1.')) }),
+  result: s.object({
+    allowed: s.boolean(),
+    rule: s.union(
+      [s.oneOf(['no authorizer', 'super user', 'no ACL is about the resource', 'no ACL allows it']), aclEntry],
+      'The ACL that decides, or the reason why none does.'
+    )
+  }),
+  async run(session, { host = '127.0.0.1', ...access }) {
+    const { principal, operation, resourceType, resourceName } = aclOf(access)
+    const acls = await readAcls(session, anyAcl)
+    if (acls === undefined) return { allowed: true, rule: 'no authorizer' as const }
+    const settings = await authorizerSettings(session)
+    const rules = new AclRules(acls, {
+      superUsers: superUsersOf(settings.get(superUsers) ?? ''),
+      allowsWithoutAcl: settings.get(openByDefault) === 'true'
+    })
+    const { allowed, rule } = rules.decide({ principal, host: normalHost(host) }, { operation, resourceType }, resourceName)
+    return { allowed, rule: typeof rule === 'string' ? rule : entryOf(rule) }
   }
-}
+})
 
 /** Settings of one broker; all have the same. */
 async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
@@ -52,7 +44,7 @@ async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<str
   return new Map([...found.values()].flat().map(({ name, value }) => [name, value]))
 }
 
-export function reasonOf({ rule }: AclDecision): string {
+export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
   switch (rule) {
     case 'super user':
       return `It is one of ${superUsers}.`

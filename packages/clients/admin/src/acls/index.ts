@@ -1,5 +1,6 @@
-export { type AclOptions, addAcls, createAcls, deleteAcls, removeAcls } from './alter.ts'
+export { addAcls, removeAcls } from './alter.ts'
 export { checkAccess, reasonOf } from './check.ts'
+export { type AclEntry, type AclInput, aclInput, aclOf, entryOf } from './entry.ts'
 export { listAcls } from './list.ts'
 export { withoutAuthorizer } from './read.ts'
-export { operationOf, operationText, principalOf, type ResourceOptions, resourceText } from './words.ts'
+export { operationText, resourceText } from './words.ts'

@@ -23,7 +23,7 @@ export const anyAcl: AclFilter = {
 }
 
 /** A filter as requests have it. */
-export function askedAcls(filter: AclFilter) {
+export function requestFilter(filter: AclFilter) {
   return {
     resourceTypeFilter: filter.resourceType,
     resourceNameFilter: filter.resourceName,
@@ -38,7 +38,7 @@ export function askedAcls(filter: AclFilter) {
 /** The ACLs that match a filter; undefined when the cluster has no authorizer. */
 export async function readAcls({ cluster }: Session, filter: AclFilter): Promise<readonly Acl[] | undefined> {
   const connection = await cluster.any()
-  const { errorCode, errorMessage, resources } = await connection.request(DescribeAclsApi, askedAcls(filter))
+  const { errorCode, errorMessage, resources } = await connection.request(DescribeAclsApi, requestFilter(filter))
   if (errorCode === ErrorCode.SECURITY_DISABLED) return undefined
   checked(errorCode, 'the ACLs', errorMessage)
   return resources.flatMap(({ resourceType, resourceName, patternType, acls }) =>

@@ -4,44 +4,8 @@ import {
   AclOperation,
   AclPatternType,
   AclPermission,
-  AclResourceType,
-  clusterResourceName
+  AclResourceType
 } from '@gregor/metadata/acls'
-
-/** The resource that a command line names: one of these. */
-export interface ResourceOptions {
-  readonly topic?: string
-  readonly group?: string
-  readonly transactionalId?: string
-  readonly delegationToken?: string
-  readonly userPrincipal?: string
-  readonly cluster?: true
-}
-
-export interface NamedResource {
-  readonly resourceType: number
-  readonly resourceName: string
-}
-
-/** Throws when the options name no resource or several. */
-export function resourceOf(options: ResourceOptions): NamedResource {
-  const names = [
-    [AclResourceType.topic, options.topic],
-    [AclResourceType.group, options.group],
-    [AclResourceType.transactionalId, options.transactionalId],
-    [AclResourceType.delegationToken, options.delegationToken],
-    [AclResourceType.user, options.userPrincipal],
-    [AclResourceType.cluster, options.cluster && clusterResourceName]
-  ] as const
-  const given = names.flatMap(([resourceType, resourceName]) =>
-    resourceName === undefined ? [] : { resourceType, resourceName }
-  )
-  const [resource] = given
-  if (resource === undefined || given.length > 1) {
-    throw new InvalidInputError('name one resource: --topic, --group, --transactional-id or --cluster')
-  }
-  return resource
-}
 
 /** `alice` is short for `User:alice`. */
 export const principalOf = (text: string): string => (text.includes(':') ? text : `User:${text}`)
@@ -61,7 +25,7 @@ export function operationOf(text: string): number {
 const operations = Object.entries(AclOperation).filter(([name]) => name !== 'any')
 
 export const operationText = (code: number): string => wordOf(AclOperation, code)
-export const permissionText = (code: number): string => wordOf(AclPermission, code)
+const permissionText = (code: number): string => wordOf(AclPermission, code)
 
 const resourceWords: Readonly<Record<number, string>> = {
   [AclResourceType.transactionalId]: 'transactional id',
@@ -70,7 +34,7 @@ const resourceWords: Readonly<Record<number, string>> = {
 
 const typeText = (code: number): string => resourceWords[code] ?? wordOf(AclResourceType, code).toLowerCase()
 
-export function resourceText({ resourceType, resourceName }: NamedResource): string {
+export function resourceText({ resourceType, resourceName }: Pick<Acl, 'resourceType' | 'resourceName'>): string {
   if (resourceType === AclResourceType.cluster) return 'the cluster'
   return `${typeText(resourceType)} ${resourceName}`
 }

@@ -1,9 +1,10 @@
 import { answerText, checked, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
-import type { Report } from '../report.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { type Resource, connectionFor, requestName, resourceText } from './resources.ts'
+import { type Resource, connectionFor, requestName, resourceFields, resourceText } from './resources.ts'
 
 export interface ConfigChange {
   readonly set: Readonly<Record<string, string>>
@@ -13,21 +14,31 @@ export interface ConfigChange {
 }
 
 /** Kafka's codes for operations on configs (KIP-339). */
-const operation = { set: 0, unset: 1 } as const
+const configOperations = { set: 0, unset: 1 } as const
 
-/** `gregor configs set` and `unset`. */
-export async function alterConfigs(session: Session, resource: Resource, change: ConfigChange): Promise<Report> {
-  if (resource.kind === 'topic') await session.cluster.topic(resource.name)
-  const warning = await applyConfigs(session, resource, change)
-  const done = [
-    ...Object.entries(change.set).map(([key, value]) => `${key}=${value}`),
-    ...change.unset.map((key) => `${key} unset`)
-  ]
-  const text = `${resourceText(resource)}: ${done.join(', ')}`
-  return warning === undefined
-    ? { json: { ...resource, ...change }, text }
-    : { json: { ...resource, ...change, warning }, text: `${text}\n${warning}` }
-}
+export const alterConfigs = operation({
+  name: 'configs set',
+  summary: 'Sets and removes configs of a topic, a broker or a group. Either all changes apply or none.',
+  route: 'PATCH /configs/{kind}/{name}',
+  permission: { topic: 'AlterConfigs', group: 'AlterConfigs', broker: 'AlterConfigs' },
+  input: s.object({
+    ...resourceFields,
+    set: s.optional(s.record(s.string(), 'The configs to set, by name.')),
+    unset: s.optional(s.array(s.name(), 'The names of the configs to reset to their defaults.')),
+    dryRun: s.optional(s.boolean('Only check whether the change is valid.'))
+  }),
+  result: s.object({
+    ...resourceFields,
+    set: s.record(s.string()),
+    unset: s.array(s.string()),
+    warning: s.optional(s.string('A message from the broker, for example that a config has no effect.'))
+  }),
+  async run(session, { kind, name, set = {}, unset = [], dryRun = false }) {
+    if (kind === 'topic') await session.cluster.topic(name)
+    const warning = await applyConfigs(session, { kind, name }, { set, unset, validateOnly: dryRun })
+    return { kind, name, set, unset, warning }
+  }
+})
 
 /** Changes all configs or none. Resolves with the broker's message, for example that a key has no effect. */
 export async function applyConfigs(
@@ -58,8 +69,8 @@ async function requestChange(
 ): Promise<{ readonly errorCode: number; readonly errorMessage: string | null }> {
   const connection = await connectionFor(cluster, resource)
   const configs = [
-    ...Object.entries(change.set).map(([name, value]) => ({ name, configOperation: operation.set, value })),
-    ...change.unset.map((name) => ({ name, configOperation: operation.unset, value: null }))
+    ...Object.entries(change.set).map(([name, value]) => ({ name, configOperation: configOperations.set, value })),
+    ...change.unset.map((name) => ({ name, configOperation: configOperations.unset, value: null }))
   ]
   const { responses } = await connection.request(IncrementalAlterConfigsApi, {
     resources: [{ ...requestName(resource), configs }],

@@ -1,4 +1,5 @@
 export { alterConfigs, applyConfigs, checkConfigs, type ConfigChange } from './alter.ts'
+export { describeConfigs } from './describe.ts'
 export {
   type ConfigEntry,
   configsOf,

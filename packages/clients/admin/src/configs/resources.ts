@@ -1,24 +1,15 @@
 import { checked, type Cluster, type Connection, InvalidInputError } from '@gregor/client'
 import { DescribeConfigsApi, type DescribeConfigsResourceResult } from '@gregor/protocol/messages/describe-configs'
+import * as s from '../schema.ts'
 
-export type ResourceKind = 'topic' | 'broker' | 'group'
-
-/** A resource with configs. The broker `default` stands for the defaults of all brokers. */
-export interface Resource {
-  readonly kind: ResourceKind
-  readonly name: string
+export const resourceFields = {
+  kind: s.oneOf(['topic', 'broker', 'group']),
+  name: s.name('The name of the topic or group, or the id of the broker. The broker "default" means all brokers.')
 }
 
-export interface ConfigEntry {
-  readonly name: string
-  /** Null for a secret or an empty value. */
-  readonly value: string | null
-  readonly source: ConfigSource
-  readonly readOnly: boolean
-  readonly sensitive: boolean
-  /** Set when the broker reports that the value has no effect. */
-  readonly withoutEffect?: true
-}
+/** A resource that has configs. */
+export type Resource = s.ObjectOf<typeof resourceFields>
+export type ResourceKind = Resource['kind']
 
 /** Kafka's codes for resource types in config requests. */
 const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
@@ -34,6 +25,16 @@ const sources = {
   8: 'group'
 } as const
 type ConfigSource = (typeof sources)[keyof typeof sources] | 'unknown'
+
+export const configEntry = s.object({
+  name: s.string(),
+  value: s.nullable(s.string('Null if the value is secret or not set.')),
+  source: s.oneOf<ConfigSource>([...Object.values(sources), 'unknown'], 'Where the value is set.'),
+  readOnly: s.boolean('True if a change needs a restart.'),
+  sensitive: s.boolean(),
+  withoutEffect: s.optional(s.boolean('True if the broker accepts the config but ignores it.'))
+})
+export type ConfigEntry = s.Infer<typeof configEntry>
 
 export const sourceText = (code: number): ConfigSource => sources[code as keyof typeof sources] ?? 'unknown'
 

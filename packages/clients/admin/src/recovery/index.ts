@@ -1,1 +1,3 @@
-export { deletedPath, restorePath, undeletePath } from './paths.ts'
+export { deletedPath, restorePath, undeletePath } from './recovery.ts'
+export { restoreCluster } from './restore.ts'
+export { listDeletedTopics, undeleteTopic } from './undelete.ts'

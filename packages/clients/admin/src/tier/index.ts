@@ -5,8 +5,7 @@ export {
   type TierQuestion,
   tierReports,
   type TierReports,
-  tierSizes,
-  tierUrl
+  tierSizes
 } from './tier-reports.ts'
-export { sizesText, troubleText } from './tier-text.ts'
+export { troubleText } from './tier-text.ts'
 export { causeAndTodo, type TierTrouble, tierTroubles } from './troubles.ts'

@@ -1,8 +1,10 @@
 import type { Address } from '@gregor/client'
 import type { TierReport } from '@gregor/tier'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import type { ConfigEntry } from '../configs/resources.ts'
-import { urlWith } from '../admin-port.ts'
+import { callAdminPort, urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
 /** What the leader of a tiered partition says about it. */
@@ -25,11 +27,66 @@ export interface TierQuestion {
 
 export const tierPath = '/tier'
 
-export const tierUrl = ({ topic, partition }: TierQuestion): string => urlWith(tierPath, { topic, partition })
+const tierUrl = ({ topic, partition }: TierQuestion): string => urlWith(tierPath, { topic, partition })
 
 export async function tierReports(session: Session, question: TierQuestion, admin?: Address): Promise<TierReports> {
   return { withoutBucket: [], ...(await askLeaders<TierReports>(session, tierUrl(question), admin)) }
 }
+
+const backlog = { segments: s.integer(), bytes: s.integer() }
+
+export const tierReportsSchema = s.object({
+  partitions: s.array(
+    s.object({
+      topic: s.string(),
+      topicId: s.string(),
+      partition: s.integer(),
+      leader: s.integer(),
+      atMs: s.number("The leader's clock. Compare the other timestamps with this one."),
+      logStartOffset: s.integer(),
+      localStartOffset: s.integer(),
+      tierEndOffset: s.integer('The first offset that is not in the bucket.'),
+      logEndOffset: s.integer(),
+      localBytes: s.integer(),
+      remote: s.optional(s.object({ objects: s.integer(), bytes: s.integer() }, 'Absent until the leader has listed the bucket.')),
+      toUpload: s.object(
+        {
+          ...backlog,
+          hold: s.optional(s.oneOf(['due', 'uncommitted', 'copy-lag', 'copy-disabled'], 'Why the next segment is not uploaded yet.')),
+          sinceMs: s.optional(s.number())
+        },
+        'The closed segments that are not in the bucket yet.'
+      ),
+      toDelete: s.object(backlog),
+      retentionUsed: s.object(
+        { total: s.optional(s.number()), local: s.optional(s.number()) },
+        'The size as a fraction of retention.bytes and of local.retention.bytes.'
+      ),
+      uploadedMs: s.optional(s.number("The time of this leader's last upload.")),
+      problems: s.array(
+        s.object({ activity: s.oneOf(['list', 'upload', 'delete', 'read']), cause: s.string(), message: s.string(), sinceMs: s.number() })
+      )
+    })
+  ),
+  withoutBucket: s.array(s.object({ broker: s.integer(), message: s.string() }), 'The brokers that have not been able to use the bucket since they started.'),
+  missing: s.array(s.string(), 'The reasons why partitions may be missing.')
+})
+
+export const describeTier = operation({
+  name: 'tier describe',
+  summary: 'Returns the local and remote size, the upload backlog and the failures of each tiered partition.',
+  route: 'GET /tier',
+  runsOn: 'leaders',
+  permission: { cluster: 'Describe', topic: 'Describe' },
+  input: s.object({
+    topic: s.optional(s.name('Report only this topic.')),
+    partition: s.optional(s.id('Report only this partition of the topic.'))
+  }),
+  result: tierReportsSchema,
+  async run(session, input) {
+    return (await callAdminPort<TierReports>(session, { runsOn: 'leaders', url: tierUrl(input) })).body
+  }
+})
 
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')

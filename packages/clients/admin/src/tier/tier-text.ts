@@ -1,7 +1,7 @@
 import { sizeText } from '@gregor/base'
 import { count, duration } from '@gregor/base/format'
 import type { UploadHold } from '@gregor/tier'
-import { type LeaderTier, type TierReports, tierSizes } from './tier-reports.ts'
+import type { LeaderTier } from './tier-reports.ts'
 import type { TierTrouble } from './troubles.ts'
 
 const holds: Readonly<Record<UploadHold, string>> = {
@@ -40,13 +40,3 @@ function backlogSentence({ toUpload: { segments, bytes, hold, sinceMs }, atMs }:
 /** `where` is empty or like ` for orders-0`. */
 export const troubleText = ({ what, forMs, cause }: TierTrouble, where = ''): string =>
   `${what}${where} (for ${duration(Math.max(0, forMs))}): ${cause}`
-
-/** One line on a topic. */
-export function sizesText({ partitions, missing }: TierReports, partitionCount: number): string {
-  const why = missing[0] ?? 'a partition has no leader'
-  if (partitions.length === 0) return `sizes are unknown: ${why}`
-  const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)
-  const remote = remoteBytes === null ? 'the bucket is not listed yet' : `${sizeText(remoteBytes)} in the bucket`
-  const part = partitions.length < partitionCount ? ` (of ${count(partitions.length, 'partition')} only: ${why})` : ''
-  return `${sizeText(localBytes)} on the leaders, ${remote}, ${sizeText(toUploadBytes)} to upload${part}`
-}

@@ -1,40 +1,42 @@
 import { checked, InvalidInputError, KafkaError } from '@gregor/client'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
 import { applyConfigs } from '../configs/alter.ts'
-
-export interface AlterTopicOptions {
-  readonly partitions?: number
-  readonly config?: Readonly<Record<string, string>>
-  readonly deleteConfig?: readonly string[]
-}
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
 
 const PARTITIONS_MS = 15_000
 
-/** `gregor topics alter TOPIC`. */
-export async function alterTopic(session: Session, name: string, options: AlterTopicOptions): Promise<Report> {
-  const { partitions } = options
-  const change = { set: options.config ?? {}, unset: options.deleteConfig ?? [] }
-  const configs = Object.keys(change.set).length + change.unset.length
-  if (partitions === undefined && configs === 0)
-    throw new InvalidInputError('nothing to change: use --partitions, --config or --delete-config')
-  const topic = await session.cluster.topic(name)
-  const done: string[] = []
-  if (configs > 0) {
-    await applyConfigs(session, { kind: 'topic', name }, change)
-    done.push(...Object.entries(change.set).map(([key, value]) => `${key}=${value}`))
-    done.push(...change.unset.map((key) => `${key} unset`))
+export const alterTopic = operation({
+  name: 'topics alter',
+  summary: 'Adds partitions to a topic, and sets or removes its configs.',
+  route: 'PATCH /topics/{topic}',
+  permission: { topic: 'Describe' },
+  input: s.object({
+    topic: s.name(),
+    partitions: s.optional(s.integer('The new total number of partitions. Requires Alter on the topic.', { min: 1, max: 1e6 })),
+    config: s.optional(s.record(s.string(), 'The configs to set, by name. Requires AlterConfigs on the topic.')),
+    deleteConfig: s.optional(s.array(s.name(), 'The names of the configs to remove. Requires AlterConfigs on the topic.'))
+  }),
+  result: s.object({
+    topic: s.object({ name: s.string(), partitions: s.integer() }),
+    partitionsBefore: s.integer(),
+    set: s.record(s.string()),
+    unset: s.array(s.string())
+  }),
+  async run(session, { topic: name, partitions, config: set = {}, deleteConfig: unset = [] }) {
+    const changesConfigs = Object.keys(set).length + unset.length > 0
+    if (partitions === undefined && !changesConfigs)
+      throw new InvalidInputError('nothing to change: give partitions, config or deleteConfig')
+    const before = (await session.cluster.topic(name)).partitions.length
+    if (changesConfigs) await applyConfigs(session, { kind: 'topic', name }, { set, unset })
+    if (partitions !== undefined && partitions !== before) {
+      await addPartitions(session, name, partitions)
+      session.audit?.({ operation: 'CreatePartitions', resource: `topic ${name}`, details: `from ${before} to ${partitions} partitions` })
+    }
+    return { topic: { name, partitions: partitions ?? before }, partitionsBefore: before, set, unset }
   }
-  if (partitions !== undefined && partitions !== topic.partitions.length) {
-    await addPartitions(session, name, partitions)
-    done.push(`${topic.partitions.length} partitions became ${partitions}`)
-  }
-  return {
-    json: { topic: { name, partitions: partitions ?? topic.partitions.length }, set: change.set, unset: change.unset },
-    text: `${name}: ${done.join(', ') || `has ${partitions} partitions already`}`
-  }
-}
+})
 
 async function addPartitions({ cluster }: Session, name: string, total: number): Promise<void> {
   const connection = await cluster.any()

@@ -18,7 +18,10 @@ export const createTopic = operation({
     replicationFactor: s.optional(
       s.integer('The number of replicas. Default: default.replication.factor.', { min: 1, max: 1000 })
     ),
-    config: s.optional(s.record(s.string(), 'Topic configs, by name.')),
+    assignments: s.optional(
+      s.array(s.object({ partition: s.id(), brokers: s.array(s.id()) }), 'The replicas of each partition, instead of the two counts.')
+    ),
+    config: s.optional(s.record(s.nullable(s.string()), 'Topic configs, by name.')),
     dryRun: s.optional(s.boolean('Only check whether the topic could be created.'))
   }),
   result: s.object({
@@ -42,7 +45,7 @@ export const createTopic = operation({
             name,
             numPartitions: input.partitions ?? -1,
             replicationFactor: input.replicationFactor ?? -1,
-            assignments: [],
+            assignments: (input.assignments ?? []).map(({ partition, brokers }) => ({ partitionIndex: partition, brokerIds: brokers })),
             configs: Object.entries(input.config ?? {}).map(([key, value]) => ({ name: key, value }))
           }
         ]
@@ -52,7 +55,7 @@ export const createTopic = operation({
     const created = topics[0]
     if (created === undefined) throw new KafkaError(`topic ${name}: the broker did not report a result`)
     if (created.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
-      throw new KafkaError(`topic ${name} already exists; \`gregor topics alter ${name}\` changes it`, {
+      throw new KafkaError(`topic ${name} already exists; to change it, use \`gregor topics alter ${name}\``, {
         code: created.errorCode
       })
     checked(created.errorCode, `topic ${name} was not created`, created.errorMessage)

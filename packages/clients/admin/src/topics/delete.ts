@@ -1,16 +1,43 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { duration } from '@gregor/base/format'
-import { answerText, KafkaError, unknownTopic } from '@gregor/client'
+import { answerText, type Cluster, ifAllowed, KafkaError, unknownTopic } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
+import { configsOf, resourceText } from '../configs/resources.ts'
+import { operation } from '../operation.ts'
 import { undeletable } from '../recovery/undelete-time.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
 
 const DELETION_MS = 15_000
 
-/** `gregor topics delete TOPIC...`. Deletes as many as possible, and fails when one could not be deleted. */
-export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<Report> {
+const result = s.object({
+  deleted: s.array(s.string()),
+  undeletable: s.optional(
+    s.object(
+      { topics: s.array(s.string()), forMs: s.integer('How long they can be undeleted.') },
+      'The tiered topics that can be undeleted.'
+    )
+  )
+})
+
+export const deleteTopic = operation({
+  name: 'topics delete',
+  summary: 'Deletes a topic with all its records.',
+  route: 'DELETE /topics/{topic}',
+  permission: { topic: 'Delete' },
+  input: s.object({ topic: s.name() }),
+  result,
+  async run(session, { topic }) {
+    const { audit, cluster } = session
+    const details = audit && `had ${JSON.stringify(await settingsOf(cluster, topic))}`
+    const deleted = await deleteTopics(session, [topic])
+    audit?.({ operation: 'DeleteTopics', resource: `topic ${topic}`, details: details ?? '' })
+    return deleted
+  }
+})
+
+/** Deletes as many topics as possible in one request, and fails if any of them could not be deleted. */
+export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<s.Infer<typeof result>> {
   const kept = await undeletable(cluster, names)
   const connection = await cluster.any()
   const { responses } = await connection.request(
@@ -19,21 +46,22 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
     { min: 6, extraMs: DELETION_MS }
   )
   const deleted = responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ name }) => name ?? '')
-  const failures = responses
-    .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-    .map(({ name, errorCode, errorMessage }) =>
-      errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-        ? unknownTopic(name ?? '').message
-        : `topic ${name} was not deleted: ${answerText(errorCode, errorMessage)}`
-    )
-  if (failures.length > 0) {
-    const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
-    throw new KafkaError(`${failures.join('; ')}${done}`)
-  }
-  const text = `deleted: ${deleted.join(', ')}`
-  if (kept === undefined) return { json: { deleted }, text }
-  const hints = kept.topics.map(
-    (name) => `For ${duration(kept.forMs)}, \`gregor topics undelete ${name}\` brings back what the bucket has of it.`
+  const failed = responses.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  if (failed.length === 0) return { deleted, undeletable: kept }
+  const failures = failed.map(({ name, errorCode, errorMessage }) =>
+    errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      ? unknownTopic(name ?? '').message
+      : `topic ${name} was not deleted: ${answerText(errorCode, errorMessage)}`
   )
-  return { json: { deleted, undeletable: kept }, text: [text, ...hints].join('\n') }
+  const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
+  throw new KafkaError(`${failures.join('; ')}${done}`, { code: failed[0]!.errorCode })
+}
+
+/** The settings that an operator needs to recreate the topic. The configs are omitted if the caller may not read them. */
+async function settingsOf(cluster: Cluster, name: string): Promise<object> {
+  const resource = { kind: 'topic', name } as const
+  const { partitions } = await cluster.topic(name)
+  const configs = (await ifAllowed(configsOf(cluster, [resource])))?.get(resourceText(resource))
+  const own = configs?.filter(({ source }) => source === 'topic').map(({ name, value }) => [name, value] as const)
+  return { partitions: partitions.length, configs: own && Object.fromEntries(own) }
 }

@@ -6,30 +6,31 @@ import {
   type DescribeTopicPartitionsResponseCursor,
   type DescribeTopicPartitionsResponseTopic
 } from '@gregor/protocol/messages/describe-topic-partitions'
+import * as s from '../schema.ts'
 
-/** A partition in the metadata. */
-export interface PartitionState {
-  readonly partition: number
-  /** -1 = none. */
-  readonly leader: number
-  readonly leaderEpoch: number
-  readonly replicas: readonly number[]
-  readonly isr: readonly number[]
-  /** Eligible leader replicas (KIP-966); null when the broker does not report them. */
-  readonly elr: readonly number[] | null
-  readonly lastKnownElr: readonly number[] | null
-  /** Replicas on brokers that are down or on offline log dirs. */
-  readonly offline: readonly number[]
+const brokers = (description?: string) => s.array(s.integer(), description)
+
+export const topicStateFields = {
+  name: s.string(),
+  id: s.string(),
+  internal: s.boolean(),
+  partitions: s.array(
+    s.object({
+      partition: s.integer(),
+      leader: s.integer('-1 if there is no leader.'),
+      leaderEpoch: s.integer(),
+      replicas: brokers(),
+      isr: brokers(),
+      elr: s.nullable(brokers('The eligible leader replicas (KIP-966). Null if the broker does not report them.')),
+      lastKnownElr: s.nullable(brokers()),
+      offline: brokers('The replicas on brokers that are down or in offline log directories.')
+    })
+  )
 }
 
-export interface TopicState {
-  readonly name: string
-  readonly id: string
-  readonly internal: boolean
-  readonly partitions: readonly PartitionState[]
-}
+export type TopicState = s.ObjectOf<typeof topicStateFields>
 
-/** Topics with the state of their partitions; throws a KafkaError when one does not exist. */
+/** Returns the topics with the state of their partitions. Throws a KafkaError if one of them does not exist. */
 export async function topicStates(cluster: Cluster, names: readonly string[]): Promise<TopicState[]> {
   const connection = await cluster.any()
   if (connection.served.has(ApiKey.DescribeTopicPartitions)) return describeByPages(cluster, names)
@@ -51,7 +52,7 @@ async function describeByPages(cluster: Cluster, names: readonly string[]): Prom
   let cursor: DescribeTopicPartitionsResponseCursor | null = null
   do {
     const from: DescribeTopicPartitionsResponseCursor | null = cursor
-    // The cursor passes the topics in the order of their names.
+    // The broker returns topics in name order, so the topics before the cursor are complete.
     const topics = names.filter((name) => from === null || name >= from.topicName).map((name) => ({ name }))
     const page: DescribeTopicPartitionsResponse = await connection.request(DescribeTopicPartitionsApi, {
       topics,

@@ -9,61 +9,61 @@ import {
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
-import { table } from '../format/table.ts'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 
-export interface TrimTopicOptions {
-  /** The first offset to keep. */
-  readonly before: number | 'latest'
-  /** Default: all. */
-  readonly partition?: number
-}
-
-/** Stands for the high watermark (DeleteRecords). */
+/** In a DeleteRecords request, this offset means the high watermark. */
 const HIGH_WATERMARK = -1
-/** How long the replicas may take. */
+/** How long the leader waits for the replicas. */
 const DELETION_MS = 15_000
 
-/** `gregor topics trim TOPIC`. Trims as many partitions as possible, and fails when one could not be trimmed. */
-export async function trimTopic({ cluster }: Session, topic: string, options: TrimTopicOptions): Promise<Report> {
+/** Trims as many partitions as possible, and fails if any of them could not be trimmed. */
+export const trimTopic = operation({
+  name: 'topics trim',
+  summary: 'Deletes the records before an offset, or all records of a topic.',
+  route: 'POST /topics/{topic}/trim',
+  permission: { topic: 'Delete' },
+  input: s.object({
+    topic: s.name(),
+    before: s.union([s.integer(undefined, { min: 0 }), s.oneOf(['latest'])], 'The first offset to keep. "latest" deletes all current records.'),
+    partition: s.optional(s.id('The only partition to trim. Required with an offset if the topic has several partitions.'))
+  }),
+  result: s.object({
+    topic: s.string(),
+    partitions: s.array(s.object({ partition: s.integer(), start: s.nullable(s.integer('The new log start offset.')) }))
+  }),
+  async run({ cluster }, { topic, before, partition: only }) {
   const { partitions: all } = await cluster.topic(topic)
   const partitions = all
     .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
-    .filter(({ partition }) => options.partition === undefined || partition === options.partition)
+    .filter(({ partition }) => only === undefined || partition === only)
     .toSorted((a, b) => a.partition - b.partition)
   if (partitions.length === 0)
-    throw new KafkaError(`topic ${topic} has no partition ${options.partition}; it has ${all.length}, from 0`)
-  if (options.before !== 'latest' && partitions.length > 1)
-    throw new InvalidInputError('offsets differ between partitions: name one with --partition, or use --before latest')
-  const offset = options.before === 'latest' ? HIGH_WATERMARK : options.before
+    throw new KafkaError(`topic ${topic} has no partition ${only}; valid partitions are 0 to ${all.length - 1}`, { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
+  if (before !== 'latest' && partitions.length > 1)
+    throw new InvalidInputError('offsets differ between partitions: choose one partition, or trim before "latest"')
+  const offset = before === 'latest' ? HIGH_WATERMARK : before
   const leaders = await leadersOf(cluster, partitions)
   const starts = new Map<number, number>()
   const failures = partitions
     .filter((partition) => !leaders.has(partitionText(partition)))
-    .map((partition) => `${partitionText(partition)} has no leader`)
+    .map((partition) => new KafkaError(`${partitionText(partition)} has no leader`))
 
   const trim = async (leader: number, led: readonly TopicPartition[]): Promise<void> => {
     const connection = await cluster.broker(leader)
-    const asked = led.map(({ partition }) => ({ partitionIndex: partition, offset }))
+    const requested = led.map(({ partition }) => ({ partitionIndex: partition, offset }))
     const { topics } = await connection.request(
       DeleteRecordsApi,
-      { topics: [{ name: topic, partitions: asked }], timeoutMs: DELETION_MS },
+      { topics: [{ name: topic, partitions: requested }], timeoutMs: DELETION_MS },
       { extraMs: DELETION_MS }
     )
-    for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap(({ partitions: answered }) => answered)) {
+    for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap((each) => each.partitions)) {
       if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
-      else failures.push(`${topic}-${partitionIndex} was not trimmed: ${answerText(errorCode)}`)
+      else failures.push(new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${answerText(errorCode)}`, { code: errorCode }))
     }
   }
   await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
-  if (failures.length > 0) throw new KafkaError(failures.join('; '))
-  const trimmed = partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null }))
-  return {
-    json: { topic, partitions: trimmed },
-    text: table(
-      ['partition', 'begins at'],
-      trimmed.map(({ partition, start }) => [partition, start ?? ''])
-    )
+  if (failures.length > 0) throw new KafkaError(failures.map(({ message }) => message).join('; '), { code: failures[0]!.code })
+  return { topic, partitions: partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null })) }
   }
-}
+})

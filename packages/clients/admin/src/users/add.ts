@@ -1,32 +1,32 @@
-import { KafkaError } from '@gregor/client'
 import { saltPassword, type ScramMechanism, scramMechanisms, scramSalt } from '@gregor/protocol'
-import type { Report } from '../report.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { alterUser } from './alter.ts'
 
-export interface AddUserOptions {
-  readonly mechanism: ScramMechanism
-  readonly iterations: number
-}
+export const addUser = operation({
+  name: 'users add',
+  summary: 'Adds a SCRAM user, or changes the password of an existing user for one mechanism.',
+  route: 'PUT /users/{user}',
+  permission: { cluster: 'Alter' },
+  input: s.object({
+    user: s.name(),
+    password: s.name(),
+    mechanism: s.optional(s.oneOf(['SCRAM-SHA-512', 'SCRAM-SHA-256'], 'Default: SCRAM-SHA-512.')),
+    iterations: s.optional(s.integer('The number of hash iterations. Default: 4096.', { min: 4096, max: 16_384 }))
+  }),
+  result: s.object({ user: s.string(), mechanism: s.string(), iterations: s.integer() }),
+  async run(session, { user, password, mechanism = 'SCRAM-SHA-512', iterations = 4096 }) {
+    await setPassword(session, { name: user, password }, [{ mechanism, iterations }])
+    return { user, mechanism, iterations }
+  }
+})
 
-/** `gregor users add NAME`: adds a user, or gives a known one another password. */
-export async function addUser(
-  session: Session & { readonly secret: (prompt: string) => Promise<string> },
-  name: string,
-  options: AddUserOptions
-): Promise<Report> {
-  const { mechanism, iterations } = options
-  const password = await session.secret(`password of ${name}: `)
-  if (password === '') throw new KafkaError('the password is empty: type it, or pass it on standard input')
-  await setPassword(session, { name, password }, [{ mechanism, iterations }])
-  return { json: { user: name, mechanism, iterations }, text: `${name} can log in by ${mechanism}` }
-}
-
-/** Stores a credential for each mechanism, all or none. */
+/** Atomically stores one credential for each mechanism. */
 export async function setPassword(
   session: Session,
   { name, password }: { readonly name: string; readonly password: string },
-  credentials: readonly AddUserOptions[]
+  credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[]
 ): Promise<void> {
   const upsertions = await Promise.all(
     credentials.map(async ({ mechanism, iterations }) => {

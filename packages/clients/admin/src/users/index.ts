@@ -1,3 +1,3 @@
-export { addUser, type AddUserOptions, setPassword } from './add.ts'
-export { listUsers, scramUsers } from './list.ts'
+export { addUser, setPassword } from './add.ts'
+export { listUsers } from './list.ts'
 export { removeUser } from './remove.ts'

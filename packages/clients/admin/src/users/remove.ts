@@ -1,20 +1,27 @@
 import { checked } from '@gregor/client'
 import { DescribeUserScramCredentialsApi } from '@gregor/protocol/messages/describe-user-scram-credentials'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import { alterUser } from './alter.ts'
 
-/** `gregor users remove NAME`: removes all credentials of a user, whose connections end. */
-export async function removeUser(session: Session, name: string): Promise<Report> {
+export const removeUser = operation({
+  name: 'users remove',
+  summary: 'Removes all SCRAM credentials of a user. Brokers close the connections of that user.',
+  route: 'DELETE /users/{user}',
+  permission: { cluster: 'Alter' },
+  input: s.object({ user: s.name() }),
+  result: s.object({ removed: s.string() }),
+  async run(session, { user: name }) {
   const connection = await session.cluster.any()
   const failure = `user ${name} was not removed`
-  const answer = await connection.request(DescribeUserScramCredentialsApi, { users: [{ name }] })
-  checked(answer.errorCode, failure, answer.errorMessage)
-  const { results } = answer
+  const response = await connection.request(DescribeUserScramCredentialsApi, { users: [{ name }] })
+  checked(response.errorCode, failure, response.errorMessage)
+  const { results } = response
   for (const { errorCode, errorMessage } of results) checked(errorCode, failure, errorMessage)
   const deletions = results.flatMap(({ credentialInfos }) =>
     credentialInfos.map(({ mechanism }) => ({ name, mechanism }))
   )
   await alterUser(session, failure, { deletions, upsertions: [] })
-  return { json: { removed: name }, text: `removed: ${name}` }
-}
+    return { removed: name }
+  }
+})

@@ -1,16 +1,7 @@
-export type AclResourceKind = 'topic' | 'group' | 'cluster' | 'transactionalId' | 'delegationToken' | 'user'
+import type { AclEntry } from '@gregor/admin/acls'
 
-/** An ACL with words in place of codes. Requests name ACLs in the same way. */
-export interface AclRow {
-  readonly principal: string
-  /** As in `DescribeConfigs`. */
-  readonly operation: string
-  readonly resource: AclResourceKind
-  readonly name: string
-  readonly prefixed: boolean
-  readonly host: string
-  readonly deny: boolean
-}
+export type AclRow = AclEntry
+export type AclResourceKind = AclEntry['resource']
 
 export interface UserRow {
   readonly name: string

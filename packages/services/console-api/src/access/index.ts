@@ -1,7 +1,5 @@
-import { removeUser } from '@gregor/admin/users'
-import { json, noContent, type Route } from '@gregor/http'
-import { Fields } from '../fields.ts'
-import { addAcls, checkAccess, describeAccess, removeAcls } from './acls.ts'
+import { json, type Route } from '@gregor/http'
+import { checkAccess, describeAccess } from './acls.ts'
 import { lossesOf } from './losses.ts'
 import { givePassword } from './users.ts'
 
@@ -33,33 +31,9 @@ export const accessRoutes: readonly Route[] = [
   },
   {
     method: 'POST',
-    path: '/console/api/acls',
-    doc: 'Adds ACLs.',
-    right: toChange,
-    handle: async (request) => json(await addAcls(request))
-  },
-  {
-    method: 'POST',
-    path: '/console/api/acls/delete',
-    doc: 'Deletes ACLs.',
-    right: toChange,
-    handle: async (request) => json(await removeAcls(request))
-  },
-  {
-    method: 'POST',
     path: '/console/api/users',
     doc: 'Adds a user or replaces a password, and returns the new password.',
     right: toChange,
     handle: async (request) => json(await givePassword(request), { headers: { 'cache-control': 'no-store' } })
   },
-  {
-    method: 'POST',
-    path: '/console/api/users/delete',
-    doc: 'Deletes a user.',
-    right: toChange,
-    handle: async (request) => {
-      await removeUser(request.session, (await Fields.of(request)).text('name'))
-      return noContent
-    }
-  }
 ]

@@ -1,12 +1,16 @@
+import { aclInput, aclOf } from '@gregor/admin/acls'
+import * as s from '@gregor/admin/schema'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import { clusterResourceName, normalHost } from '@gregor/metadata/acls'
-import { Fields } from '../fields.ts'
-import { aclIn } from './acl-rows.ts'
+import { bodyOf } from '../input.ts'
 import type { AccessLoss, AccessLossesAnswer } from './answers.ts'
 import { lostBy, policyOf, rightText } from './policy.ts'
 
 const LOSSES_MAX = 100
 const TIMEOUT_MS = 5000
+
+const acls = s.optional(s.array(aclInput))
+const change = s.object({ add: acls, remove: acls, user: s.optional(s.name()) })
 
 /** Who loses what by a change of ACLs or users. Each broker tries it on its own recent callers. */
 export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer> {
@@ -28,13 +32,9 @@ export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer
 
 async function lossesHere(request: HttpRequest): Promise<AccessLossesAnswer> {
   const { node, caller } = request
-  const body = await Fields.of(request)
-  const removedUser = body.has('user') ? `User:${body.text('user')}` : undefined
-  const isLost = lostBy(policyOf(node), {
-    add: body.objects('add').map(aclIn),
-    remove: body.objects('remove').map(aclIn),
-    removedUser
-  })
+  const { add = [], remove = [], user } = await bodyOf(request, change)
+  const removedUser = user === undefined ? undefined : `User:${user}`
+  const isLost = lostBy(policyOf(node), { add: add.map(aclOf), remove: remove.map(aclOf), removedUser })
   const { sinceMs = null, uses = [] } = node.authorizer?.recentUses.list(node.clock.wallMs()) ?? {}
   const losses = uses.filter(isLost).map(({ principal, host, right, name, atMs }) => ({
     principal,

@@ -1,7 +1,8 @@
-import { scramUsers, setPassword } from '@gregor/admin/users'
+import * as s from '@gregor/admin/schema'
+import { listUsers, setPassword } from '@gregor/admin/users'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { ScramMechanism } from '@gregor/protocol'
-import { Fields } from '../fields.ts'
+import { bodyOf } from '../input.ts'
 import type { PasswordAnswer } from './answers.ts'
 
 /** Both, so that the password works whichever a listener offers. */
@@ -14,10 +15,9 @@ const ofNewUsers = [
 export async function givePassword(request: HttpRequest): Promise<PasswordAnswer> {
   const { session, caller } = request
   caller.require(rights.cluster.alter)
-  const body = await Fields.of(request)
-  const name = body.text('name')
-  const known = (await scramUsers(session.cluster)).find(({ user }) => user === name)
-  if (body.flag('replace') !== (known !== undefined)) {
+  const { name, replace = false } = await bodyOf(request, s.object({ name: s.name(), replace: s.optional(s.boolean()) }))
+  const known = (await listUsers.run(session, {})).users.find(({ user }) => user === name)
+  if (replace !== (known !== undefined)) {
     throw known === undefined
       ? new HttpError(404, `User ${name} does not exist.`)
       : new HttpError(409, `User ${name} exists already. Choose another name, or give that user a new password.`)

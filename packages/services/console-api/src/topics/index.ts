@@ -1,6 +1,5 @@
 import { json, rights, type Route } from '@gregor/http'
 import type { LocalNode } from '../vitals/vitals.ts'
-import { create, grow, remove, trim } from './change.ts'
 import { describePartitions, describeTopic, explain, listTopics, visibleTopics } from './describe.ts'
 import { topicFigures } from './figures.ts'
 import { describeTier } from './tier.ts'
@@ -25,20 +24,12 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     handle: async (request) => json(await topicFigures(request, visibleTopics(request)))
   },
   {
-    method: 'POST',
-    path: topics,
-    doc: 'Creates a topic.',
-    right: 'Create on the topic or the cluster',
-    handle: create
-  },
-  {
     method: 'GET',
     path: topic,
     doc: 'Describes a topic.',
     right: 'Describe on the topic',
     handle: (request) => json(describeTopic(request))
   },
-  { method: 'DELETE', path: topic, doc: 'Deletes a topic.', right: 'Delete on the topic', handle: remove },
   {
     method: 'GET',
     path: `${topic}/figures`,
@@ -60,7 +51,6 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     right: 'Describe on the topic, and on the cluster for sizes',
     handle: async (request) => json(await describePartitions(request, local))
   },
-  { method: 'POST', path: `${topic}/partitions`, doc: 'Adds partitions.', right: 'Alter on the topic', handle: grow },
   {
     method: 'GET',
     path: `${topic}/partitions/{partition}/why`,
@@ -68,11 +58,4 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     right: 'Describe and DescribeConfigs on the topic, Describe on the cluster',
     handle: async (request) => json(await explain(request))
   },
-  {
-    method: 'DELETE',
-    path: `${topic}/records`,
-    doc: 'Deletes all records, or those before an offset.',
-    right: 'Delete on the topic',
-    handle: trim
-  }
 ]

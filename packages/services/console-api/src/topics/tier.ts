@@ -1,9 +1,8 @@
 import { some } from '@gregor/admin/health'
 import { sentence } from '@gregor/base/format'
-import { type LeaderTier, type TierReports, tierSizes, tierTroubles, tierUrl, troubleText } from '@gregor/admin/tier'
+import { type LeaderTier, tierReports, tierSizes, tierTroubles, troubleText } from '@gregor/admin/tier'
 import { partitionText } from '@gregor/client'
 import { type HttpRequest, rights } from '@gregor/http'
-import { askHere } from '../ask-here.ts'
 import type { TopicTier } from './answers.ts'
 import { topicOf } from './topic-of.ts'
 
@@ -11,7 +10,7 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   const topic = topicOf(request, rights.topic.describe)
   const denied = request.caller.lacks(rights.cluster.describe)
   if (denied !== undefined) return { sizes: null, troubles: [], denied }
-  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic: topic.name }))
+  const { partitions } = await tierReports(request.session, { topic: topic.name })
   return {
     sizes: partitions.length === topic.partitions.length ? tierSizes(partitions) : null,
     troubles: tierTroubles(partitions).map((trouble) => {
@@ -28,7 +27,7 @@ export async function tieredSizes(
 ): Promise<ReadonlyMap<number, number | undefined>> {
   if (!request.caller.may(rights.cluster.describe) || !request.caller.may(rights.topic.describe, topic))
     return new Map()
-  const { partitions } = await askHere<TierReports>(request, tierUrl({ topic }))
+  const { partitions } = await tierReports(request.session, { topic })
   return new Map(
     partitions.map((report) => [report.partition, report.remote && report.remote.bytes + onlyLocalBytes(report)])
   )

@@ -1,13 +1,12 @@
+import { aclOf, entryOf } from '@gregor/admin/acls'
 import { rights } from '@gregor/http'
 import type { Acl } from '@gregor/metadata/acls'
 import { expect, test } from '@jest/globals'
-import { aclIn, aclRow } from '../../src/access/acl-rows.ts'
 import type { AclRow } from '../../src/access/answers.ts'
 import { lostBy, type Policy, type PolicyChange, verdictOf } from '../../src/access/policy.ts'
-import { Fields } from '../../src/fields.ts'
 
 const acl = (row: Partial<AclRow> = {}): Acl =>
-  aclIn(new Fields({ principal: 'alice', operation: 'Write', resource: 'topic', name: 'orders', ...row }, 'ACL'))
+  aclOf({ principal: 'alice', operation: 'Write', resource: 'topic', name: 'orders', ...row })
 const policy = (...acls: Acl[]): Policy => ({ acls, superUsers: new Set(), allowsWithoutAcl: false })
 
 function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
@@ -17,7 +16,7 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
 
 test('a row names the ACL that it was made of, and never a filter for many', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
-  expect(acl(aclRow(denial))).toEqual(denial)
+  expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
 })
 

@@ -13,8 +13,8 @@ export class ApiError extends Error {
 /** Counts the changes that this tab asked for. What is shown is read again after each. */
 export const changes = signal(0)
 
-/** The address of `/console/api/PATH`. It is relative, so it works below any prefix of a proxy. */
-export const apiUrl = (path: string): string => `api/${path}`
+/** Resolves a path of the admin API, or a path below `/console/api/`. The URL is relative, so it works below any proxy prefix. */
+export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
 
 /** Returns the answer unread, for streams. Throws an ApiError unless it is a success. */
 async function open(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
@@ -44,7 +44,7 @@ const change =
   <Answer = void>(path: string, body?: unknown): Promise<Answer> =>
     call<Answer>(method, path, body).finally(() => changes.value++)
 
-/** Paths are those below `/console/api/`, without a slash in front. */
+/** A path either starts with `/admin/v1/`, or is relative to `/console/api/`. */
 export const api = {
   open,
   get: <Answer>(path: string, abort?: AbortSignal): Promise<Answer> => call('GET', path, undefined, abort),

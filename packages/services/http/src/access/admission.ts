@@ -6,7 +6,7 @@ import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Route } from '../route.ts'
 import { pause } from '../waiting.ts'
-import { isOfConsole } from './browser-rules.ts'
+import { isFromConsole } from './browser-rules.ts'
 import { Cookies } from './cookies.ts'
 import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
 import { passwordMechanisms, Passwords } from './passwords.ts'
@@ -63,7 +63,7 @@ export class Admission {
   async visit(route: Route, headers: Headers, arrival: Arrival): Promise<Visit> {
     const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
     const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
-    const stranger = { arrival, listeners, isAtConsole: isOfConsole(route) }
+    const stranger = { arrival, listeners, isAtConsole: isFromConsole(route, headers) }
     const identity =
       this.#byCookie(stranger, headers) ?? (await this.#byHeader(stranger, headers)) ?? withoutLogin(stranger)
     if (identity === undefined && route.access !== 'guests') throw unauthorized(stranger, howToLogIn(stranger))

@@ -1,3 +1,4 @@
+import { ADMIN_API } from '@gregor/admin'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
@@ -16,7 +17,11 @@ export const safetyHeaders: Headers = {
   'cache-control': 'no-store'
 }
 
-export const isOfConsole = ({ path }: Route): boolean => path.startsWith('/console/')
+export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN_API}/`)
+
+/** The console calls its own routes and the admin API. Only its requests may log in with the session cookie. */
+export const isFromConsole = (route: Route, headers: Headers): boolean =>
+  route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
 /** Refuses what a page of somebody else can make a browser send. Such a page reaches every port that its reader does. */
 export function checkBrowserRules(
@@ -35,7 +40,7 @@ export function checkBrowserRules(
       'Pages of other sites may not call this broker. Behind a proxy, add its name to console.hosts.'
     )
   }
-  if (!isReading && isOfConsole(route)) checkConsoleChange(route, headers, node)
+  if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
 /** Whoever owns a name can let it point to this broker, and is then no other site to the browser (DNS rebinding). */
@@ -70,16 +75,21 @@ function mayBeForeign(headers: Headers, node: Settings): boolean {
   return isForeign({ ...headers, origin: /^\w+:\/\/[^/]+/.exec(headers['referer'] ?? '')?.[0] ?? 'null' }, node)
 }
 
-function checkConsoleChange({ isReadOnly }: Route, headers: Headers, { config }: Settings): void {
-  if (headers['x-gregor-console'] === undefined) {
+/** A form on another site can send a POST, but it cannot set a custom header or the content type application/json. */
+function checkChange(route: Route, headers: Headers, { config }: Settings): void {
+  const hasHeader = headers['x-gregor-console'] !== undefined
+  if (!hasHeader && !isAdminApi(route)) {
     throw new HttpError(403, 'Changes through the console need the header X-Gregor-Console.')
   }
   const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
-  if (hasBody && contentTypeOf(headers) !== 'application/json') {
-    throw new HttpError(415, 'Changes through the console need the content type application/json.')
+  if ((hasBody || (route.method === 'POST' && !hasHeader)) && contentTypeOf(headers) !== 'application/json') {
+    throw new HttpError(415, 'This request needs the content type application/json.')
   }
-  if (config.values['console.read.only'] && isReadOnly !== true) {
-    throw new HttpError(403, 'This console only reads (console.read.only). Make the change with the gregor command.')
+  if (config.values['console.read.only'] && route.isReadOnly !== true) {
+    throw new HttpError(
+      403,
+      'The console and the admin API are read-only (console.read.only). Make the change with the gregor command.'
+    )
   }
 }
 

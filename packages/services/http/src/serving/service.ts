@@ -3,7 +3,7 @@ import { within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
 import { brokerPrincipal, SCRAM_RESOURCE_TYPE } from '@gregor/metadata'
 import { Admission } from '../access/admission.ts'
-import { checkBrowserRules, isOfConsole } from '../access/browser-rules.ts'
+import { checkBrowserRules, isAdminApi, isFromConsole } from '../access/browser-rules.ts'
 import type { Arrival, KafkaListener } from '../access/listeners.ts'
 import { visits } from '../access/session-routes.ts'
 import { Callers } from '../acting/callers.ts'
@@ -142,7 +142,7 @@ export class HttpService {
     return this.#track(incoming, async () => {
       try {
         const match = await this.#find(incoming)
-        this.#checkServing(match.route)
+        this.#checkServing(match.route, incoming)
         return whole(await match.route.handle(this.#requestOf(incoming, match, { client, isForwarded: true })))
       } catch (error) {
         return whole(errorAnswer(this.#refusal(error, incoming)))
@@ -160,7 +160,7 @@ export class HttpService {
     const { route } = match
     if (route.access === 'brokers') throw unknownPath(pathOf(incoming.url))
     checkBrowserRules(route, incoming, this.node)
-    this.#checkServing(route)
+    this.#checkServing(route, incoming)
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
     requirePlainBody(incoming.headers)
     if (visit.isValid !== undefined) this.#endWithLogin(incoming, route, visit.isValid)
@@ -179,18 +179,18 @@ export class HttpService {
   }
 
   /** Until a broker serves, its users and ACLs may be out of date. Where there are none, the console can show what is wrong. */
-  #checkServing(route: Route): void {
+  #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options
     const why = whyNotServing()
     if (why === undefined || (route.access === 'guests' && route.method === 'GET')) return
-    if (isOfConsole(route) && broker.authorizer === undefined && broker.scramUsers === undefined) return
+    if (isFromConsole(route, headers) && broker.authorizer === undefined && broker.scramUsers === undefined) return
     throw new HttpError(
       503,
       `Broker ${this.node.nodeId} does not serve yet (${why}). Try again, or ask another broker.`
     )
   }
 
-  #endWithLogin({ end }: Incoming, route: Route, isValid: () => boolean): void {
+  #endWithLogin({ end, headers }: Incoming, route: Route, isValid: () => boolean): void {
     const { scheduler } = this.node
     const check = (): void => {
       timer.cancel()
@@ -198,8 +198,8 @@ export class HttpService {
       else end.abort()
     }
     let timer = scheduler.after(LOGIN_CHECK_MS, check)
-    // A change in the console may be the one that ends the login, and its response should still arrive.
-    if (route.method === 'GET' || !isOfConsole(route)) this.#loginChecks.add(check)
+    // An administrative change may invalidate the caller's own login, and its response should still arrive.
+    if (route.method === 'GET' || !(isAdminApi(route) || isFromConsole(route, headers))) this.#loginChecks.add(check)
     onAbort(end.signal, () => {
       timer.cancel()
       this.#loginChecks.delete(check)

@@ -1,5 +1,5 @@
 import {
-  applyConfigs,
+  alterConfigs,
   type ConfigChange,
   connectionFor,
   requestName,
@@ -90,7 +90,8 @@ function routesOf(owner: Owner): Route[] {
     (changeOf: (body: Fields, request: HttpRequest) => ConfigChange): Handler<void> =>
     async (request, cluster) => {
       const { resource } = await owner.find(request, cluster)
-      await applyConfigs(request.session, resource, changeOf(await bodyOf(request), request))
+      const { validateOnly: dryRun, ...change } = changeOf(await bodyOf(request), request)
+      await alterConfigs.run(request.session, { ...resource, ...change, dryRun })
     }
   return [
     ...collectionRoutes({

@@ -1,9 +1,5 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
-import { alterTopic } from '@gregor/admin/topics'
-import { checked } from '@gregor/client'
+import { alterTopic, createTopic, deleteTopic } from '@gregor/admin/topics'
 import { type Answer, type HttpRequest, json, RETRY_TIMEOUT_MS, rights, type Route } from '@gregor/http'
-import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
-import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
 import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
@@ -83,41 +79,35 @@ async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
     'configs',
     'validate_only'
   ])
-  const validateOnly = body.flag('validate_only') ?? false
-  const message = { topics: [newTopicOf(body)], validateOnly, timeoutMs: RETRY_TIMEOUT_MS }
-  const connection = await request.session.cluster.any()
-  const created = (await connection.request(CreateTopicsApi, message, { min: 5, extraMs: RETRY_TIMEOUT_MS })).topics[0]!
-  checked(created.errorCode, `Topic ${created.name} was not created`, created.errorMessage)
-  const headers = { location: cluster.at('topic', created.name).url }
-  return json(topicJson(request, cluster, created), validateOnly ? {} : { status: 201, headers })
+  const dryRun = body.flag('validate_only') ?? false
+  const { topic } = await createTopic.run(request.session, { ...newTopicOf(body), dryRun })
+  const headers = { location: cluster.at('topic', topic.name).url }
+  const shape = { ...topic, numPartitions: topic.partitions }
+  return json(topicJson(request, cluster, shape), dryRun ? {} : { status: 201, headers })
 }
 
 const newTopicOf = (body: Fields) => ({
-  name: body.name('topic_name') ?? body.missing('topic_name'),
-  numPartitions: body.integer('partitions_count', { min: BROKERS_DEFAULT }) ?? BROKERS_DEFAULT,
-  replicationFactor: body.integer('replication_factor', { min: BROKERS_DEFAULT, max: 2 ** 15 - 1 }) ?? BROKERS_DEFAULT,
-  assignments: (body.objects('replicas_assignments') ?? []).map((assignment) => ({
-    partitionIndex: assignment.integer('partition_id') ?? assignment.missing('partition_id'),
-    brokerIds: assignment.list('broker_ids', (item, at) => item.integer(at)) ?? assignment.missing('broker_ids')
+  topic: body.name('topic_name') ?? body.missing('topic_name'),
+  partitions: body.integer('partitions_count', { min: BROKERS_DEFAULT }),
+  replicationFactor: body.integer('replication_factor', { min: BROKERS_DEFAULT, max: 2 ** 15 - 1 }),
+  assignments: body.objects('replicas_assignments')?.map((assignment) => ({
+    partition: assignment.integer('partition_id') ?? assignment.missing('partition_id'),
+    brokers: assignment.list('broker_ids', (item, at) => item.integer(at)) ?? assignment.missing('broker_ids')
   })),
-  configs: (body.objects('configs') ?? []).map((config) => ({
-    name: config.name('name') ?? config.missing('name'),
-    value: config.name('value') ?? null
-  }))
+  config: Object.fromEntries(
+    (body.objects('configs') ?? []).map((config) => [config.name('name') ?? config.missing('name'), config.name('value') ?? null])
+  )
 })
 
 async function grow(request: HttpRequest, cluster: Place): Promise<Answer> {
   const body = await bodyOf(request)
   const partitions = body.integer('partitions_count', { min: 1 }) ?? body.missing('partitions_count')
   const topic = await topicInPath(request)
-  await alterTopic(request.session, topic.name, { partitions })
+  await alterTopic.run(request.session, { topic: topic.name, partitions })
   return json(topicJson(request, cluster, { ...shapeOf(topic), numPartitions: partitions }))
 }
 
 async function remove(request: HttpRequest): Promise<void> {
   const { name } = await topicInPath(request)
-  const message = { topics: [{ name, topicId: ZERO_TOPIC_ID }], timeoutMs: RETRY_TIMEOUT_MS }
-  const connection = await request.session.cluster.any()
-  const { responses } = await connection.request(DeleteTopicsApi, message, { min: 6, extraMs: RETRY_TIMEOUT_MS })
-  for (const { errorCode, errorMessage } of responses) checked(errorCode, `Topic ${name} was not deleted`, errorMessage)
+  await deleteTopic.run(request.session, { topic: name })
 }

@@ -19,7 +19,7 @@ import {
   takesDeadLettersKey
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
-import { create as createTopic } from '../topics/create.ts'
+import { create as createTopic } from '../topics/change.ts'
 import { InvalidInputError, KafkaError, retry } from '@gregor/client'
 import { changesOf, type QueueChoices, settingsText } from './settings.ts'
 

@@ -1,29 +1,20 @@
-import type { Report, Session } from '@gregor/admin'
+import type { InputOf, Report, Session } from '@gregor/admin'
 import { printable } from '@gregor/admin/format/table'
-import { restorePath } from '@gregor/admin/recovery'
+import { restoreCluster } from '@gregor/admin/recovery'
 import { count, time } from '@gregor/base/format'
 import type { RecoveredTopic, RestoreReport } from '@gregor/tier'
-import { askBroker, queryOf, type RecoveryFlags } from './ask-broker.ts'
 import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines } from './recovered-text.ts'
 
-export interface RestoreFlags extends RecoveryFlags {
-  readonly from: string
-  readonly force?: true
-}
+export type RestoreInput = InputOf<typeof restoreCluster>
 
-/** Who waits for longer wonders why. */
-const PATIENCE_MS = 3000
+/** Print a notice after this delay. */
+const NOTICE_AFTER_MS = 3000
 
-/** `gregor restore --from BUCKET [TOPIC...]` */
-export async function restore(session: Session, topics: readonly string[], flags: RestoreFlags): Promise<Report> {
-  const query = queryOf(flags, topics)
-  query.set('from', flags.from)
-  if (flags.force) query.set('force', 'true')
-  const answered = new AbortController()
-  void explainWait(session, flags, answered.signal)
-  const asked = askBroker<RestoreReport>(session, flags, { method: 'POST', path: restorePath, query })
-  const report = await asked.finally(() => answered.abort())
-  const dryRun = flags.dryRun === true
+export async function restore(session: Session, input: RestoreInput): Promise<Report> {
+  const finished = new AbortController()
+  void explainWait(session, input, finished.signal)
+  const report = await restoreCluster.run(session, input).finally(() => finished.abort())
+  const dryRun = input.dryRun === true
   const missing = missingOf(report)
   return {
     json: { ...report, dryRun, missing },
@@ -32,11 +23,11 @@ export async function restore(session: Session, topics: readonly string[], flags
   }
 }
 
-async function explainWait({ pause, remark }: Session, flags: RestoreFlags, answered: AbortSignal): Promise<void> {
-  await pause(PATIENCE_MS, answered)
-  if (answered.aborted) return
+async function explainWait({ pause, remark }: Session, input: RestoreInput, finished: AbortSignal): Promise<void> {
+  await pause(NOTICE_AFTER_MS, finished)
+  if (finished.aborted) return
   const watches =
-    flags.dryRun || flags.force ? '' : ' It watches for up to 70 seconds whether the former cluster still writes there.'
+    input.dryRun || input.force ? '' : ' It watches for up to 70 seconds whether the former cluster still writes there.'
   remark(`A broker reads the bucket.${watches}`)
 }
 
@@ -60,11 +51,11 @@ function restoreText(
   { topics, formerCluster, lastSeenMs }: RestoreReport,
   { dryRun, missing }: { readonly dryRun: boolean; readonly missing: readonly string[] }
 ): string {
-  const those = (wanted: RecoveredTopic['outcome']): RecoveredTopic[] =>
+  const withOutcome = (wanted: RecoveredTopic['outcome']): RecoveredTopic[] =>
     topics.filter(({ outcome }) => outcome === wanted)
   const named = (label: string, some: readonly RecoveredTopic[]): string[] =>
     some.length === 0 ? [] : [printable(`${label}: ${some.map(({ name }) => name).join(', ')}`)]
-  const restored = those('restored')
+  const restored = withOutcome('restored')
   const seen = lastSeenMs === null ? '' : `, which was last seen at ${time(lastSeenMs)}`
   const what =
     count(restored.length, 'topic') + (formerCluster === null ? '' : ` of the cluster ${formerCluster}${seen}`)
@@ -73,10 +64,10 @@ function restoreText(
     restored.length === 0 ? '' : partitionsTable(restored),
     [
       ...restored.flatMap(remarkLines),
-      ...named('Here already', those('exists')),
-      ...named('Deleted before, and left to `gregor topics undelete`', those('deleted'))
+      ...named('Here already', withOutcome('exists')),
+      ...named('Deleted before, and left to `gregor topics undelete`', withOutcome('deleted'))
     ].join('\n'),
-    [...named('Not restored', those('failed')), ...those('failed').flatMap(remarkLines)].join('\n'),
+    [...named('Not restored', withOutcome('failed')), ...withOutcome('failed').flatMap(remarkLines)].join('\n'),
     missing.length === 0 ? '' : missingText(missing)
   ]
   return parts.filter((part) => part !== '').join('\n\n')

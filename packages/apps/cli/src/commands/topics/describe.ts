@@ -1,42 +1,16 @@
-import type { Report, Session } from '@gregor/admin'
-import { type ConfigEntry, configsOf } from '@gregor/admin/configs'
+import type { Report, ResultOf, Session } from '@gregor/admin'
 import { list, printable, table } from '@gregor/admin/format/table'
-import { type MoveProgress, moveText, movingPartitions, progressOf, requiredReplicas } from '@gregor/admin/moves'
-import { isTieredBy, sizesText, tierReports, type TierReports } from '@gregor/admin/tier'
-import { type TopicState, topicStates } from '@gregor/admin/topics'
-import { count } from '@gregor/base/format'
+import { moveText, requiredReplicas } from '@gregor/admin/moves'
+import { type TierReports, tierSizes } from '@gregor/admin/tier'
+import { type describeTopic, describeTopics } from '@gregor/admin/topics'
+import { count, sizeText } from '@gregor/base/format'
 
-type DescribedTopic = TopicState & {
-  readonly configs: readonly ConfigEntry[]
-  /** Of its partitions. */
-  readonly moves: readonly MoveProgress[]
-  /** Null unless it is tiered. */
-  readonly tier: TierReports | null
-}
-
-/** `gregor topics describe TOPIC...`. */
-export async function describeTopics(session: Session, names: readonly string[]): Promise<Report> {
-  const { cluster } = session
-  const unique = [...new Set(names)]
-  const states = await topicStates(cluster, unique)
-  const configs = await configsOf(
-    cluster,
-    unique.map((name) => ({ kind: 'topic', name }))
-  )
-  const moving = await progressOf(session, await movingPartitions(cluster, unique))
-  const tiers = new Map<string, TierReports>()
-  for (const topic of unique)
-    if (isTieredBy(configs.get(`topic ${topic}`)!)) tiers.set(topic, await tierReports(session, { topic }))
-  const topics = states.map((state) => ({
-    ...state,
-    moves: moving.filter(({ topic }) => topic === state.name),
-    configs: configs.get(`topic ${state.name}`)!.filter(({ source }) => source === 'topic'),
-    tier: tiers.get(state.name) ?? null
-  }))
+export async function describe(session: Session, names: readonly string[]): Promise<Report> {
+  const topics = await describeTopics(session, names)
   return { json: { topics }, text: topics.map(topicText).join('\n\n') }
 }
 
-function topicText(topic: DescribedTopic): string {
+function topicText(topic: ResultOf<typeof describeTopic>): string {
   const first = topic.partitions[0]
   const move = topic.moves.find(({ partition }) => partition === first?.partition)
   const replicas = requiredReplicas(first?.replicas ?? [], move)
@@ -57,4 +31,13 @@ ${table(
     list(offline)
   ])
 )}${moves}`
+}
+
+function sizesText({ partitions, missing }: TierReports, partitionCount: number): string {
+  const why = missing[0] ?? 'a partition has no leader'
+  if (partitions.length === 0) return `sizes are unknown: ${why}`
+  const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)
+  const remote = remoteBytes === null ? 'the bucket is not listed yet' : `${sizeText(remoteBytes)} in the bucket`
+  const part = partitions.length < partitionCount ? ` (of ${count(partitions.length, 'partition')} only: ${why})` : ''
+  return `${sizeText(localBytes)} on the leaders, ${remote}, ${sizeText(toUploadBytes)} to upload${part}`
 }

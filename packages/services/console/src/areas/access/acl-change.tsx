@@ -8,8 +8,8 @@ const change =
     acls.length === 0 ? [] : (await api.post<AclsChangedAnswer>(route, { acls })).acls
 
 /** Both resolve with the ACLs that they changed, which the other takes back. */
-export const addAcls = change('acls')
-export const deleteAcls = change('acls/delete')
+export const addAcls = change('/admin/v1/acls')
+export const deleteAcls = change('/admin/v1/acls/remove')
 
 export function RuleSentences({ acls }: { readonly acls: readonly AclRow[] }) {
   if (acls.length === 0) return null

@@ -131,7 +131,7 @@ async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
     await addAcls(acls)
     await givePassword(name)
   }
-  await api.post('users/delete', { name })
+  await api.delete(path`/admin/v1/users/${name}`)
   notify(`User ${name} was deleted.`, { undo, undoLabel: 'Bring back' })
   await deleteAcls(acls)
 }

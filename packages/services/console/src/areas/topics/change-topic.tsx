@@ -27,7 +27,7 @@ export function DeleteTopic({
 }: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
     // Not by `api.delete`, after which this page would read the topic again.
-    await api.open('DELETE', path`topics/${name}`)
+    await api.open('DELETE', path`/admin/v1/topics/${name}`)
     notify(`Deleted ${name}.`)
     navigate('#/topics', { replace: true })
   }
@@ -60,7 +60,7 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
   const [partitions, setPartitions] = useState(String(before + 1))
   const added = /^\d+$/.test(partitions) ? Number(partitions) - before : 0
   async function grow(): Promise<void> {
-    await api.post(path`topics/${name}/partitions`, { partitions })
+    await api.patch(path`/admin/v1/topics/${name}`, { partitions: Number(partitions) })
     notify(`Topic ${name} has ${plural(partitions, 'partition')} now.`)
   }
   return (
@@ -100,7 +100,7 @@ export function DeleteRecords({
   const isValid = before === '' || (/^\d+$/.test(before) && BigInt(before) <= BigInt(chosen?.end ?? 0))
   const bounds = chosen && `An offset from ${chosen.start ?? 0} to ${chosen.end ?? 'its end'}.`
   async function trim(): Promise<void> {
-    await api.delete(path`topics/${name}/records`, { partition: partition || null, before: before || null })
+    await api.post(path`/admin/v1/topics/${name}/trim`, { partition: chosen?.partition, before: before === '' ? 'latest' : Number(before) })
     notify(`Deleted records of ${name}.`)
   }
   return (

@@ -27,8 +27,11 @@ const keeping = [
   ['cleanup.policy=compact', 'The newest of each key']
 ] as const
 
+/** Text that is not a number is sent unchanged, so that the broker reports the invalid field. */
+const countOf = (text: string): number | string | null => (/^\d+$/.test(text) ? Number(text) : text || null)
+
 async function create(name: string, settings: object = {}): Promise<void> {
-  await api.post('topics', { name, ...settings })
+  await api.post('/admin/v1/topics', { topic: name, ...settings })
   notify(`Created ${name}.`)
   navigate(path`#/topics/${name}`)
 }
@@ -39,12 +42,8 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
   const [replicas, setReplicas] = useState('')
   const [config, setConfig] = useState('')
   const name = typed.trim()
-  const [key, value] = config.split('=')
-  const settings = {
-    partitions: partitions || null,
-    replicas: replicas || null,
-    configs: config ? [{ key, value }] : []
-  }
+  const [key = '', value] = config.split('=')
+  const settings = { partitions: countOf(partitions), replicationFactor: countOf(replicas), config: config ? { [key]: value } : {} }
   const options = Object.entries({ '--partitions': partitions, '--replication-factor': replicas, '--config': config })
   return (
     <ActDialog

@@ -128,7 +128,7 @@ export const nodeKeys = configKeys({
   'console.read.only': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether the console is read-only. The HTTP interface, the schema registry and Kafka clients are not affected.'
+    doc: 'Whether the console and the admin API (/admin/v1) reject all changes. The other HTTP routes, the schema registry and Kafka clients are not affected.'
   }),
   'metrics.partitions.max': intKey({
     defaultValue: 1_000,

@@ -1,0 +1,23 @@
+import type { InputOf, Report, Session } from '@gregor/admin'
+import { list as listText, table } from '@gregor/admin/format/table'
+import { addUser, listUsers, removeUser } from '@gregor/admin/users'
+import { CommandError } from '../errors.ts'
+import type { TerminalSession } from '../terminal-session.ts'
+
+export async function list(session: Session): Promise<Report> {
+  const json = await listUsers.run(session, {})
+  const rows = json.users.map(({ user, mechanisms }) => [user, listText(mechanisms.map(({ name }) => name))])
+  const none = 'there are no SCRAM users; add one with `gregor users add NAME`'
+  return { json, text: rows.length === 0 ? none : table(['user', 'mechanisms'], rows) }
+}
+
+export async function add(session: TerminalSession, input: Omit<InputOf<typeof addUser>, 'password'>): Promise<Report> {
+  const password = await session.secret(`password of ${input.user}: `)
+  if (password === '') throw new CommandError('the password is empty: type it, or pass it on standard input')
+  const json = await addUser.run(session, { ...input, password })
+  return { json, text: `${json.user} can log in with ${json.mechanism}` }
+}
+
+export async function remove(session: Session, user: string): Promise<Report> {
+  return { json: await removeUser.run(session, { user }), text: `removed: ${user}` }
+}

@@ -1,0 +1,29 @@
+import { type Cell, printable, table } from '@gregor/admin/format/table'
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+/** Renders the result of a generated command: a list of objects as a table, and every other field as `name: value`. */
+export const resultText = (result: unknown): string => linesOf(result, '').join('\n') || 'done'
+
+function linesOf(value: unknown, path: string): string[] {
+  if (value === undefined) return []
+  if (isObject(value))
+    return Object.entries(value).flatMap(([key, field]) => linesOf(field, path === '' ? key : `${path}.${key}`))
+  if (!Array.isArray(value) || value.length === 0 || !value.every(isObject))
+    return [printable(`${path}: ${cellOf(value) ?? '-'}`)]
+  const columns = [...new Set(value.flatMap((row) => Object.keys(row)))]
+  const rows = value.map((row) => columns.map((column) => cellOf(row[column])))
+  return [
+    `${path}:`,
+    table(
+      columns.map((column) => column.replaceAll(/(?=[A-Z])/g, ' ')),
+      rows
+    )
+  ]
+}
+
+function cellOf(value: unknown): Cell {
+  if (value == null || typeof value === 'string' || typeof value === 'number') return value
+  return Array.isArray(value) ? value.map(cellOf).join(',') || '-' : JSON.stringify(value)
+}

@@ -1,0 +1,88 @@
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
+import { type InputField, type Operation, routeOf, validate } from '@gregor/admin'
+import { operations as table } from '@gregor/admin/operations'
+import type { Schema } from '@gregor/admin/schema'
+import type { ClusterOptions } from '../io/run.ts'
+import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
+
+/** Adds a command for each operation that has no hand-written one. Path parameters become arguments, and other fields become options. */
+export function addGeneratedCommands(program: Command, operations: readonly Operation[] = table): void {
+  for (const operation of operations) {
+    const words = operation.name.split(' ')
+    let parent = program
+    for (const [index, word] of words.entries()) {
+      const known = parent.commands.find((command) => command.name() === word)
+      // A subcommand would hide an argument with the same name, so a command with arguments covers the operations below it.
+      if (known !== undefined && known.registeredArguments.length > 0) break
+      const isLast = index === words.length - 1
+      parent = known ?? (isLast ? generate(parent, word, operation) : family(parent, word, `commands for ${word}`))
+    }
+  }
+}
+
+function generate(parent: Command, word: string, operation: Operation): Command {
+  const { fields } = routeOf(operation)
+  const command = clusterCommand(parent, word, helpText(operation.summary))
+  const inPath = fields.filter((field) => field.in === 'path')
+  const flags = fields.filter((field) => field.in !== 'path')
+  for (const field of inPath) command.addArgument(argumentOf(field))
+  for (const field of flags) command.addOption(optionOf(field))
+  if (operation.runsOn === 'leaders' || operation.runsOn === 'any broker') command.addOption(adminOption())
+  return command.action(() => {
+    // A parent that is a command itself consumes the options that both have.
+    const options = command.optsWithGlobals<ClusterOptions & Readonly<Record<string, unknown>>>()
+    return onCluster(options, async (session) => {
+      const given = Object.fromEntries([
+        ...inPath.map(({ name }, index) => [name, command.processedArgs[index] as unknown] as const),
+        ...flags.map(({ name }) => [name, options[name]] as const)
+      ])
+      const json = await operation.run(session, validate(operation.input, given, { allowsQuoted: true }) as never)
+      return { json, text: (await import('../format/result-text.ts')).resultText(json) }
+    })
+  })
+}
+
+function argumentOf({ name, schema }: InputField): Argument {
+  const argument = new Argument(
+    `<${dashed(name)}${schema.type === 'array' ? '...' : ''}>`,
+    helpText(schema.description)
+  )
+  return schema.enum === undefined ? argument : argument.choices(schema.enum)
+}
+
+function optionOf({ name, schema, isRequired }: InputField): Option {
+  const { type, items, additionalProperties } = schema
+  const option = (value: string, note = ''): Option => {
+    const help = [helpText(schema.description), note].filter((part) => part !== '').join('; ')
+    return new Option(`--${dashed(name)}${value}`, help).makeOptionMandatory(isRequired)
+  }
+  const repeatable = 'may be given several times'
+  if (type === 'boolean') return isRequired ? option(' <boolean>').choices(['true', 'false']) : option('')
+  if (schema.enum !== undefined) return option(' <value>').choices(schema.enum)
+  if (additionalProperties !== undefined)
+    return option(' <key=value>', repeatable).argParser<Record<string, string>>(collectPair)
+  const placeholder = isStructured(items ?? schema)
+    ? ' <json>'
+    : (items ?? schema).type === 'integer'
+      ? ' <number>'
+      : ' <value>'
+  if (items === undefined) return option(placeholder).argParser((text) => valueOf(schema, text))
+  return option(placeholder, repeatable).argParser((text, before: unknown[] = []) => [...before, valueOf(items, text)])
+}
+
+const isStructured = ({ type, anyOf = [] }: Schema): boolean =>
+  type === 'object' || type === 'array' || anyOf.some(isStructured)
+
+function valueOf(schema: Schema, text: string): unknown {
+  try {
+    return isStructured(schema) ? JSON.parse(text) : text
+  } catch {
+    throw new InvalidArgumentError('Expected JSON.')
+  }
+}
+
+const dashed = (name: string): string => name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+
+/** Help texts start in lower case and have no final period. */
+const helpText = (sentence = ''): string =>
+  sentence.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase()).replace(/\.$/, '')

@@ -1,0 +1,73 @@
+import { type Operation, permissionText, routeOf } from '@gregor/admin'
+import * as s from '@gregor/admin/schema'
+import { version } from '../version.ts'
+
+export const errorStatuses = {
+  400: 'The input is invalid, or Kafka rejected it.',
+  401: 'The cluster requires a login.',
+  403: 'The caller lacks a permission, the request comes from another site, or console.read.only is set.',
+  404: 'The resource does not exist.',
+  409: 'The current state of the cluster does not allow the operation.',
+  415: 'The request is not sent as application/json.',
+  503: 'A broker is unavailable. The request may succeed later.'
+} as const
+
+const jsonOf = (schema: object): object => ({ 'application/json': { schema } })
+
+/** The OpenAPI 3.1 description of `/admin/v1`. */
+export function openApi(operations: readonly Operation[]): object {
+  const paths: Record<string, object> = {}
+  for (const operation of operations) {
+    const { method, path } = routeOf(operation)
+    paths[path] = { ...paths[path], [method.toLowerCase()]: entryOf(operation) }
+  }
+  const error = s.object({
+    error_code: s.integer('The HTTP status, or a code that starts with it.'),
+    message: s.string()
+  })
+  const statuses = Object.entries(errorStatuses).map(([status, meaning]) => `${status}: ${meaning}`)
+  return {
+    openapi: '3.1.0',
+    info: { title: 'Gregor admin API', version, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
+    servers: [{ url: '/', description: 'The admin port of any broker.' }],
+    // The empty requirement applies to clusters that need no login, or that identify clients by certificate.
+    security: [{}, { basic: [] }, { bearer: [] }],
+    paths,
+    components: {
+      securitySchemes: { basic: { type: 'http', scheme: 'basic' }, bearer: { type: 'http', scheme: 'bearer' } },
+      responses: { Error: { description: statuses.join('\n\n'), content: jsonOf(error) } }
+    }
+  }
+}
+
+function entryOf(operation: Operation): object {
+  const { name, summary, permission, result } = operation
+  const { method, fields } = routeOf(operation)
+  const inBody = fields.filter((field) => field.in === 'body')
+  const body = s.object(
+    Object.fromEntries(inBody.map(({ name, schema, isRequired }) => [name, isRequired ? schema : s.optional(schema)]))
+  )
+  return {
+    operationId: name.replaceAll(/[ -](\w)/g, (_, letter: string) => letter.toUpperCase()),
+    tags: name.split(' ', 1),
+    summary,
+    description: `Permission: ${permissionText(permission)}.`,
+    parameters: fields
+      .filter((field) => field.in !== 'body')
+      .map(({ schema: { description, ...schema }, ...field }) => ({
+        name: field.name,
+        in: field.in,
+        required: field.isRequired,
+        description,
+        schema
+      })),
+    // A POST always has a body, because its content type shows that it does not come from a form on another site.
+    ...((inBody.length > 0 || method === 'POST') && {
+      requestBody: { required: true, content: jsonOf({ ...body, additionalProperties: false }) }
+    }),
+    responses: {
+      200: { description: 'The operation succeeded.', content: jsonOf(result) },
+      default: { $ref: '#/components/responses/Error' }
+    }
+  }
+}

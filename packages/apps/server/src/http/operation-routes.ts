@@ -1,0 +1,81 @@
+import {
+  ADMIN_API,
+  type InputField,
+  type Operation,
+  type Permission,
+  permissionText,
+  routeOf,
+  validate
+} from '@gregor/admin'
+import * as s from '@gregor/admin/schema'
+import { type Caller, HttpError, type HttpRequest, json, type Right, rights, type Route } from '@gregor/http'
+import { openApi } from './openapi.ts'
+
+type Input = Readonly<Record<string, unknown>>
+
+/** The routes of `/admin/v1`: one for each operation, and the OpenAPI file. */
+export const operationRoutes = (operations: readonly Operation[]): readonly Route[] => [
+  ...operations.map(operationRoute),
+  {
+    method: 'GET',
+    path: `${ADMIN_API}/openapi.json`,
+    doc: 'Returns the OpenAPI 3.1 description of these routes.',
+    right: 'none',
+    handle: () => json(openApi(operations))
+  }
+]
+
+function operationRoute(operation: Operation): Route {
+  const { summary, permission, isReadOnly } = operation
+  const { method, path, fields } = routeOf(operation)
+  return {
+    method,
+    path,
+    doc: summary,
+    right: permissionText(permission),
+    ...(isReadOnly && { isReadOnly }),
+    async handle(request) {
+      const input = await inputOf(request, fields)
+      requirePermission(request.caller, permission, input)
+      return json(await operation.run(request.session, input as never))
+    }
+  }
+}
+
+async function inputOf(request: HttpRequest, fields: readonly InputField[]): Promise<Input> {
+  const { query, param } = request
+  const schemaOf = (place: InputField['in']): s.Schema<Input> => {
+    const here = fields.filter((field) => field.in === place)
+    return s.object(Object.fromEntries(here.map((it) => [it.name, it.isRequired ? it.schema : s.optional(it.schema)])))
+  }
+  const entryOf = (name: string, values: readonly string[]): [string, unknown] => {
+    const type = fields.find((field) => field.name === name)?.schema.type
+    if (type === 'array') return [name, values]
+    if (values.length > 1) throw new HttpError(400, `"${name}" must be given only once.`)
+    return [name, type === 'boolean' && values[0] === '' ? true : values[0]]
+  }
+  const inPath = fields.filter((field) => field.in === 'path').map(({ name }) => entryOf(name, [param(name)]))
+  const inQuery = Array.from(new Set(query.keys()), (name) => entryOf(name, query.getAll(name)))
+  return {
+    ...validate(schemaOf('path'), Object.fromEntries(inPath), { allowsQuoted: true }),
+    ...validate(schemaOf('query'), Object.fromEntries(inQuery), { allowsQuoted: true }),
+    ...validate(schemaOf('body'), (await request.json()) ?? {})
+  }
+}
+
+/**
+ * Checks the permissions on the cluster and on the resources that the input names. Brokers check the other permissions when they
+ * handle the requests of the operation.
+ */
+function requirePermission(caller: Caller, permission: Permission, input: Input): void {
+  for (const resource of ['cluster', 'topic', 'group', 'transactionalId'] as const) {
+    const name = input[resource]
+    if (resource !== 'cluster' && typeof name !== 'string') continue
+    for (const operation of [permission[resource] ?? []].flat()) {
+      // As in Kafka, Create on the cluster allows the creation of any topic.
+      if (resource === 'topic' && operation === 'Create' && caller.may(rights.cluster.create)) continue
+      const right = Object.values<Right>(rights[resource]).find((known) => known.name === operation)!
+      caller.require(right, resource === 'cluster' ? undefined : String(name))
+    }
+  }
+}

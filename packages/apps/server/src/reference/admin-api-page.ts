@@ -1,0 +1,66 @@
+import { expectation, type Operation, permissionText, routeOf } from '@gregor/admin'
+import type { Schema } from '@gregor/admin/schema'
+import { errorStatuses } from '../http/openapi.ts'
+import { table } from './table.ts'
+
+export const adminApiIntroduction = `Every broker serves these routes on its admin port. [openapi.json](openapi.json) describes them in OpenAPI 3.1, and brokers serve that file as \`/admin/v1/openapi.json\`.
+
+\`\`\`sh
+curl localhost:9644/admin/v1/topics -H 'Content-Type: application/json' -d '{"topic": "orders", "partitions": 6}'
+curl localhost:9644/admin/v1/topics/orders
+\`\`\`
+
+- Callers [log in](../operate/security.md#http) as they do on the Kafka port, and their ACLs apply. Lists contain only the resources that the caller may see. Changes appear in the audit log.
+- Send every POST, and every request with a body, with \`Content-Type: application/json\`. Requests from pages of other sites are rejected.
+- Unknown fields are rejected. For a list in a query, repeat the parameter.
+- \`console.read.only=true\` rejects all routes that change something.
+- A successful response has status 200. Later releases may add fields to it. An error is JSON with \`error_code\` and \`message\`:
+
+${table(['status', 'meaning'], Object.entries(errorStatuses)).trimEnd()}`
+
+const sources = {
+  leaders: 'The data comes from the leaders of the partitions.',
+  coordinator: 'The data comes from the coordinator of the group.',
+  controller: 'The data comes from the active controller.',
+  'any broker': 'The operation runs in the broker that receives the request.'
+} as const
+
+/** One section for each operation. */
+export const adminApiReference = (operations: readonly Operation[]): string => operations.map(section).join('\n')
+
+function section(operation: Operation): string {
+  const { name, summary, permission, runsOn, result } = operation
+  const { method, path, fields } = routeOf(operation)
+  const inputs = fields.flatMap((field) => [
+    [`\`${field.name}\``, `${field.in}${field.isRequired ? ', required' : ''}`, ...columnsOf(field.schema)],
+    ...nestedFields(field.schema, field.name).map(([nested, schema]) => [`\`${nested}\``, '', ...columnsOf(schema)])
+  ])
+  const results = nestedFields(result, '').map(([field, schema]) => [`\`${field}\``, ...columnsOf(schema)])
+  return [
+    `## ${name}\n`,
+    `\`${method} ${path}\`\n`,
+    `${summary}${runsOn === undefined ? '' : ` ${sources[runsOn]}`}\n`,
+    `Permission: ${permissionText(permission)}.\n`,
+    ...(inputs.length === 0 ? [] : [table(['input', 'where', 'value', 'meaning'], inputs)]),
+    ...(results.length === 0 ? [] : [table(['result', 'value', 'meaning'], results)])
+  ].join('\n')
+}
+
+const columnsOf = (schema: Schema): string[] => [valueText(schema), schema.description ?? '']
+
+function valueText(schema: Schema): string {
+  const { items, additionalProperties, anyOf } = schema
+  if (anyOf !== undefined) return [...new Set(anyOf.map(valueText))].join(' or ')
+  if (items !== undefined) return `a list, each ${valueText(items)}`
+  return additionalProperties === undefined ? expectation(schema) : `a map, each ${valueText(additionalProperties)}`
+}
+
+/** All fields below `schema` with their paths, such as `topics[].name`. Alternatives that share a field list it once. */
+function nestedFields({ properties = {}, items, anyOf = [] }: Schema, path: string): [string, Schema][] {
+  const fields = Object.entries(properties).flatMap(([key, field]): [string, Schema][] => {
+    const name = path === '' ? key : `${path}.${key}`
+    return [[name, field], ...nestedFields(field, name)]
+  })
+  const inItems = items === undefined ? [] : nestedFields(items, `${path}[]`)
+  return [...new Map([...fields, ...inItems, ...anyOf.flatMap((choice) => nestedFields(choice, path))])]
+}
