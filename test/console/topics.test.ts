@@ -19,7 +19,7 @@ let cluster: TestCluster
 const markup = '<img src=x onerror=alert(1)>'
 const open = (address: string): Promise<Page> => browser.open(consoleUrl(cluster, address))
 const ask = (method: string, path: string, json?: object) =>
-  http(`${urlOf(cluster)}/console/api/${path}`, { method, json, headers: { 'x-gregor-console': '1' } })
+  http(new URL(path, `${urlOf(cluster)}/console/api/`).href, { method, json, headers: { 'x-gregor-console': '1' } })
 const asAdmin = (work: (admin: Admin) => Promise<unknown>) =>
   withAdmin(kafkaClient(cluster.bootstrap.split(',')[0]!), work)
 const placed = (topic: string, ...all: number[][]) => ({
@@ -172,7 +172,7 @@ test('partitions tell which replica is missing and why, and records what is left
   await sees(page, 'No leader answers for orders-2')
   await seeColumn(page, 'Partition', ['0', '0', '0', '1'])
   // kafkajs does nothing while a partition has no leader.
-  await ask('DELETE', 'topics/orders', {})
+  await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
 test('a user with one right sees what it allows, and which rights are missing', async () => {
@@ -211,7 +211,8 @@ test('a user with one right sees what it allows, and which rights are missing', 
       `${records}/0/0/bytes`
     ].map((path) => ask('GET', path)),
     ...['', '/range', '/scan', '/tail', '/resend'].map((path) => ask('POST', records + path, {})),
-    ...['topics/salaries', records].map((path) => ask('DELETE', path, {})),
+    ask('DELETE', '/admin/v1/topics/salaries', {}),
+    ask('POST', '/admin/v1/topics/salaries/trim', { before: 'latest' }),
     ask('POST', 'topics/stock/records/resend', { to: 'salaries' }),
     ask('PATCH', 'configs/topic/salaries', {})
   ]

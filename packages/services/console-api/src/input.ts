@@ -7,6 +7,10 @@ const lenient = { allowsQuoted: true, ignoresUnknown: true }
 
 export const inputOf = <Value>(schema: Schema<Value>, value: unknown): Value => validate(schema, value, lenient)
 
-export async function bodyOf<Value>(request: Pick<HttpRequest, 'json'>, schema: Schema<Value>, bytesMax?: number): Promise<Value> {
+export async function bodyOf<Value>(
+  request: Pick<HttpRequest, 'json'>,
+  schema: Schema<Value>,
+  bytesMax?: number
+): Promise<Value> {
   return inputOf(schema, await request.json(bytesMax))
 }

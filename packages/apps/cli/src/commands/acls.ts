@@ -1,5 +1,17 @@
 import type { InputOf, Report, Session } from '@gregor/admin'
-import { type AclEntry, type AclInput, aclOf, addAcls, checkAccess, entryOf, listAcls, reasonOf, removeAcls, resourceText, withoutAuthorizer } from '@gregor/admin/acls'
+import {
+  type AclEntry,
+  type AclInput,
+  aclOf,
+  addAcls,
+  checkAccess,
+  entryOf,
+  listAcls,
+  reasonOf,
+  removeAcls,
+  resourceText,
+  withoutAuthorizer
+} from '@gregor/admin/acls'
 import { table } from '@gregor/admin/format/table'
 import { InvalidInputError } from '@gregor/client'
 
@@ -22,18 +34,35 @@ export async function list(session: Session, input: InputOf<typeof listAcls>): P
   return { json: { authorizer, acls: acls.map(aclJson) }, text: acls.length === 0 ? none : aclTable(acls) }
 }
 
-export async function add(session: Session, principal: string, operations: readonly string[], options: AclOptions): Promise<Report> {
+export async function add(
+  session: Session,
+  principal: string,
+  operations: readonly string[],
+  options: AclOptions
+): Promise<Report> {
   const acls = operations.map((operation) => entryFor(principal, operation, options))
   await addAcls.run(session, { acls })
   return { json: { added: acls.map(aclJson) }, text: `added:\n${aclTable(acls)}` }
 }
 
-export async function remove(session: Session, principal: string, operations: readonly string[], options: AclOptions): Promise<Report> {
-  const { acls } = await removeAcls.run(session, { acls: operations.map((operation) => entryFor(principal, operation, options)) })
+export async function remove(
+  session: Session,
+  principal: string,
+  operations: readonly string[],
+  options: AclOptions
+): Promise<Report> {
+  const { acls } = await removeAcls.run(session, {
+    acls: operations.map((operation) => entryFor(principal, operation, options))
+  })
   return { json: { removed: acls.map(aclJson) }, text: `removed:\n${aclTable(acls)}` }
 }
 
-export async function check(session: Session, principal: string, operation: string, options: AclOptions): Promise<Report> {
+export async function check(
+  session: Session,
+  principal: string,
+  operation: string,
+  options: AclOptions
+): Promise<Report> {
   const access = entryFor(principal, operation, options)
   const { allowed, rule } = await checkAccess.run(session, access)
   if (rule === 'no authorizer') return { json: { allowed, rule }, text: `Yes. ${withoutAuthorizer}` }
@@ -52,7 +81,8 @@ function entryFor(principal: string, operation: string, options: AclOptions): Ac
     .filter(([, name]) => name !== undefined)
     .map(([resource, name]) => ({ resource: resource as AclInput['resource'], name }))
   if (options.cluster === true) resources.push({ resource: 'cluster', name: undefined })
-  if (resources.length !== 1) throw new InvalidInputError('name one resource: --topic, --group, --transactional-id or --cluster')
+  if (resources.length !== 1)
+    throw new InvalidInputError('name one resource: --topic, --group, --transactional-id or --cluster')
   return entryOf(aclOf({ ...resources[0]!, principal, operation, host, prefixed, deny }))
 }
 

@@ -26,11 +26,10 @@ export function addAcls(program: Command): void {
     .argument('<principal>', principalHelp)
     .argument('<operation>', operationHelp)
     .option('--host <address>', 'the address from which the user connects', '127.0.0.1')
-    .action(
-      (principal: string, operation: string, options: ClusterOptions & AclOptions) =>
-        onCluster(options, async (session) =>
-          (await import('../commands/acls.ts')).check(session, principal, operation, options)
-        )
+    .action((principal: string, operation: string, options: ClusterOptions & AclOptions) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/acls.ts')).check(session, principal, operation, options)
+      )
     )
 }
 

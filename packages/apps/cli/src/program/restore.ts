@@ -7,10 +7,11 @@ export function addRestore(program: Command): void {
     .argument('[topic...]', 'names or ids; default: all')
     .requiredOption('--from <bucket>', 'as in s3://name/prefix; the brokers of this cluster must be configured for it')
     .option('--force', 'take the bucket even from a cluster that still runs')
-  withRecoveryOptions(restore).action((topics: readonly string[], options: ClusterOptions & { readonly from: string }) =>
-    onCluster(options, async (session) =>
-      (await import('../commands/recovery/restore.ts')).restore(session, { ...options, topics })
-    )
+  withRecoveryOptions(restore).action(
+    (topics: readonly string[], options: ClusterOptions & { readonly from: string }) =>
+      onCluster(options, async (session) =>
+        (await import('../commands/recovery/restore.ts')).restore(session, { ...options, topics })
+      )
   )
 }
 
@@ -21,10 +22,9 @@ export function addUndelete(topics: Command): void {
   )
   withRecoveryOptions(undelete).action((name: string | undefined, options: ClusterOptions) =>
     onCluster(options, async (session) => {
- const { listDeleted, undelete } = await import('../commands/recovery/undelete.ts')
- return name === undefined ? listDeleted(session) : undelete(session, { ...options, nameOrId: name })
-}
-    )
+      const { listDeleted, undelete } = await import('../commands/recovery/undelete.ts')
+      return name === undefined ? listDeleted(session) : undelete(session, { ...options, nameOrId: name })
+    })
   )
 }
 

@@ -8,9 +8,7 @@ export function addTopics(program: Command): void {
   clusterCommand(topics, 'list', 'list topics, their partitions, and how many of these lack replicas or a leader')
     .option('--internal', 'include internal topics')
     .action((options: ClusterOptions & { readonly internal?: true }) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/topics/list.ts')).list(session, options)
-      )
+      onCluster(options, async (session) => (await import('../commands/topics/list.ts')).list(session, options))
     )
   clusterCommand(
     topics,
@@ -19,9 +17,7 @@ export function addTopics(program: Command): void {
   )
     .argument('<topic...>')
     .action((names: readonly string[], options: ClusterOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/topics/describe.ts')).describe(session, names)
-      )
+      onCluster(options, async (session) => (await import('../commands/topics/describe.ts')).describe(session, names))
     )
   clusterCommand(topics, 'create', 'create a topic, and wait for its leaders')
     .argument('<topic>')
@@ -48,14 +44,22 @@ export function addTopics(program: Command): void {
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--delete-config <key>', 'remove a config; may be given several times', collect)
     .action((topic: string, options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/topics/change.ts')).alter(session, { ...options, topic }))
+      onCluster(options, async (session) =>
+        (await import('../commands/topics/change.ts')).alter(session, { ...options, topic })
+      )
     )
   clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')
     .argument('<topic>')
-    .requiredOption('--before <offset|latest>', 'first offset to keep; latest = delete all current records', offsetOrLatest)
+    .requiredOption(
+      '--before <offset|latest>',
+      'first offset to keep; latest = delete all current records',
+      offsetOrLatest
+    )
     .option('--partition <number>', 'only this partition', wholeNumber())
     .action((topic: string, options: ClusterOptions & { readonly before: number | 'latest' }) =>
-      onCluster(options, async (session) => (await import('../commands/topics/change.ts')).trim(session, { ...options, topic }))
+      onCluster(options, async (session) =>
+        (await import('../commands/topics/change.ts')).trim(session, { ...options, topic })
+      )
     )
   clusterCommand(topics, 'delete', 'delete topics with all their records')
     .argument('<topic...>')

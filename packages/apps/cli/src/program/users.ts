@@ -22,7 +22,9 @@ export function addUsers(program: Command): void {
       4096
     )
     .action((name: string, options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/users.ts')).add(session, { ...options, user: name }))
+      onCluster(options, async (session) =>
+        (await import('../commands/users.ts')).add(session, { ...options, user: name })
+      )
     )
   clusterCommand(users, 'remove', 'remove a user, and end the connections')
     .argument('<name>')

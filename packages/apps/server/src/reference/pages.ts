@@ -1,3 +1,4 @@
+import { alertOf, type ConditionId, conditions, runbookOf } from '@gregor/admin/health'
 import { operations } from '@gregor/admin/operations'
 import type { MetricDefinition } from '@gregor/base'
 import { addCommandsFor } from '@gregor/cli'

@@ -50,7 +50,9 @@ export const removeAcls = operation({
       return matchingAcls.length > 0 ? entryOf(acls[index]!) : []
     })
     if (removed.length > 0) return { acls: removed }
-    throw new KafkaError('there is no such ACL; `gregor acls list` shows all ACLs', { code: ErrorCode.RESOURCE_NOT_FOUND })
+    throw new KafkaError('there is no such ACL; `gregor acls list` shows all ACLs', {
+      code: ErrorCode.RESOURCE_NOT_FOUND
+    })
   }
 })
 

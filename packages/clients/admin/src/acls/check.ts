@@ -32,7 +32,11 @@ export const checkAccess = operation({
       superUsers: superUsersOf(settings.get(superUsers) ?? ''),
       allowsWithoutAcl: settings.get(openByDefault) === 'true'
     })
-    const { allowed, rule } = rules.decide({ principal, host: normalHost(host) }, { operation, resourceType }, resourceName)
+    const { allowed, rule } = rules.decide(
+      { principal, host: normalHost(host) },
+      { operation, resourceType },
+      resourceName
+    )
     return { allowed, rule: typeof rule === 'string' ? rule : entryOf(rule) }
   }
 })

@@ -1,4 +1,11 @@
-import { type Acl, AclPatternType, AclPermission, AclResourceType, clusterResourceName, wildcard } from '@gregor/metadata/acls'
+import {
+  type Acl,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  clusterResourceName,
+  wildcard
+} from '@gregor/metadata/acls'
 import { InvalidInputError } from '@gregor/client'
 import * as s from '../schema.ts'
 import { operationOf, operationText, principalOf } from './words.ts'
@@ -45,7 +52,8 @@ export const entryOf = (acl: Acl): AclEntry => ({
 })
 
 export function aclOf({ principal, operation, resource, name, prefixed, host = wildcard, deny }: AclInput): Acl {
-  if (name === undefined && resource !== 'cluster') throw new InvalidInputError(`the name of the ${resource} is missing`)
+  if (name === undefined && resource !== 'cluster')
+    throw new InvalidInputError(`the name of the ${resource} is missing`)
   return {
     resourceType: AclResourceType[resource],
     resourceName: name ?? clusterResourceName,

@@ -15,7 +15,10 @@ export const listAcls = operation({
     acls: s.array(aclEntry)
   }),
   async run(session, { principal }) {
-    const acls = await readAcls(session, principal === undefined ? anyAcl : { ...anyAcl, principal: principalOf(principal) })
+    const acls = await readAcls(
+      session,
+      principal === undefined ? anyAcl : { ...anyAcl, principal: principalOf(principal) }
+    )
     return { authorizer: acls !== undefined, acls: acls?.map(entryOf) ?? [] }
   }
 })

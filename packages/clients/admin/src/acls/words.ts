@@ -1,11 +1,5 @@
 import { InvalidInputError } from '@gregor/client'
-import {
-  type Acl,
-  AclOperation,
-  AclPatternType,
-  AclPermission,
-  AclResourceType
-} from '@gregor/metadata/acls'
+import { type Acl, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@gregor/metadata/acls'
 
 /** `alice` is short for `User:alice`. */
 export const principalOf = (text: string): string => (text.includes(':') ? text : `User:${text}`)

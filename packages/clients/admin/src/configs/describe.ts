@@ -7,7 +7,10 @@ export const describeConfigs = operation({
   summary: 'Returns the configs of a topic, a broker or a group, and where each is set.',
   route: 'GET /configs/{kind}/{name}',
   permission: { topic: 'DescribeConfigs', group: 'DescribeConfigs', broker: 'DescribeConfigs' },
-  input: s.object({ ...resourceFields, all: s.optional(s.boolean('Include the configs that have their default value.')) }),
+  input: s.object({
+    ...resourceFields,
+    all: s.optional(s.boolean('Include the configs that have their default value.'))
+  }),
   result: s.object({ ...resourceFields, configs: s.array(configEntry) }),
   async run({ cluster }, { kind, name, all = false }) {
     // For a topic that does not exist, the broker would return the defaults.

@@ -1,32 +1,34 @@
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { copySizes } from './copy-sizes.ts'
 import { logSizes } from './log-sizes.ts'
-import type { Move } from './moves.ts'
+import { moveFields } from './moves.ts'
 
-/** What else is known of a partition that moves. */
-export interface MovingPartition extends Move {
-  /** -1 = none. */
-  readonly leader: number
-  readonly isr: readonly number[]
-}
+const movingFields = { ...moveFields, leader: s.integer('-1 if there is no leader.'), isr: s.array(s.integer()) }
 
-/** A broker that gets a replica of a partition. */
-export interface Copy {
-  readonly broker: number
-  readonly state: 'in sync' | 'copying' | 'down'
-  /** Of how many bytes it has copied how many; null when a broker did not report them. */
-  readonly bytes: number | null
-  readonly totalBytes: number | null
-  readonly bytesPerSecond: number | null
-  /** Null = unknown, or never: producers write as much as it copies. */
-  readonly secondsLeft: number | null
-}
+export type MovingPartition = s.ObjectOf<typeof movingFields>
 
-export interface MoveProgress extends MovingPartition {
-  readonly copies: readonly Copy[]
-  /** Until the slowest copy is complete; null = unknown. */
-  readonly secondsLeft: number | null
-}
+const copy = s.object(
+  {
+    broker: s.integer(),
+    state: s.oneOf(['in sync', 'copying', 'down']),
+    bytes: s.nullable(s.integer('The number of bytes copied so far. Null if the broker did not report it.')),
+    totalBytes: s.nullable(s.number()),
+    bytesPerSecond: s.nullable(s.integer()),
+    secondsLeft: s.nullable(s.integer('Null if unknown, or if producers write at least as fast as the broker copies.'))
+  },
+  'The progress of one new replica.'
+)
+
+export type Copy = s.Infer<typeof copy>
+
+export const moveProgress = s.object({
+  ...movingFields,
+  copies: s.array(copy),
+  secondsLeft: s.nullable(s.integer('The time until the slowest replica has caught up. Null if unknown.'))
+})
+
+export type MoveProgress = s.Infer<typeof moveProgress>
 
 /** How far moves are. That takes `watchMs`, to see how fast brokers copy, unless all copies are complete. */
 export async function progressOf(
@@ -68,7 +70,7 @@ export async function progressOf(
         secondsLeft: state === 'in sync' ? 0 : copied > 0 && gained > 0 ? Math.round(left / gained) : null
       }
     })
-    return { ...move, copies, secondsLeft: longest(copies.map((copy) => copy.secondsLeft)) }
+    return { ...move, copies, secondsLeft: longest(copies.map(({ secondsLeft }) => secondsLeft)) }
   })
 }
 

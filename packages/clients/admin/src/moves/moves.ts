@@ -1,15 +1,19 @@
-import { type Cluster, partitionText, type TopicPartition } from '@gregor/client'
+import { type Cluster, partitionText } from '@gregor/client'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { ListPartitionReassignmentsApi } from '@gregor/protocol/messages/list-partition-reassignments'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
+import * as s from '../schema.ts'
 
-/** A partition that moves to other brokers (KIP-455). Until it has moved, its replicas are those of before and after. */
-export interface Move extends TopicPartition {
-  readonly replicas: readonly number[]
-  /** Brokers that copy its records, and then keep them. */
-  readonly adding: readonly number[]
-  readonly removing: readonly number[]
+export const moveFields = {
+  topic: s.string(),
+  partition: s.integer(),
+  replicas: s.array(s.integer(), 'The union of the old and the new replicas.'),
+  adding: s.array(s.integer(), 'The brokers that receive a replica.'),
+  removing: s.array(s.integer(), 'The brokers that lose their replica.')
 }
+
+/** A partition reassignment in progress (KIP-455). */
+export type Move = s.ObjectOf<typeof moveFields>
 
 /** The partitions that move now, by `partitionText`. None when the user may not know, or the brokers do not. */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
@@ -44,4 +48,11 @@ export async function metadataWithMoves(cluster: Cluster): Promise<{
   const before = await movesOf(cluster)
   const { topics } = await cluster.metadata(null)
   return { topics, moves: new Map([...before, ...(await movesOf(cluster))]) }
+}
+
+/** `moves from broker 1 to 4`. */
+export function wayText({ adding, removing }: Pick<Move, 'adding' | 'removing'>): string {
+  if (adding.length === 0) return `leaves broker ${removing.join(', ')}`
+  if (removing.length === 0) return `gets replicas on broker ${adding.join(', ')}`
+  return `moves from broker ${removing.join(', ')} to ${adding.join(', ')}`
 }

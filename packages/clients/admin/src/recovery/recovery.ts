@@ -18,7 +18,10 @@ export const recoveryFields = {
 export const recoveredTopic = s.object({
   name: s.string(),
   topicId: s.string(),
-  outcome: s.oneOf(['restored', 'exists', 'deleted', 'failed'], 'In a dry run, "restored" means that the topic can be restored.'),
+  outcome: s.oneOf(
+    ['restored', 'exists', 'deleted', 'failed'],
+    'In a dry run, "restored" means that the topic can be restored.'
+  ),
   remarks: s.array(s.string(), 'Differences from the original topic, or the reason for the failure.'),
   partitions: s.array(
     s.object({
@@ -27,7 +30,10 @@ export const recoveredTopic = s.object({
       endOffset: s.integer('The offset of the next record.'),
       bytes: s.integer(),
       newestMs: s.nullable(s.number('The largest timestamp in the last object.')),
-      gaps: s.array(s.object({ startOffset: s.integer(), endOffset: s.integer() }), 'The offset ranges that are missing from the bucket.')
+      gaps: s.array(
+        s.object({ startOffset: s.integer(), endOffset: s.integer() }),
+        'The offset ranges that are missing from the bucket.'
+      )
     })
   )
 })
@@ -47,5 +53,6 @@ export async function callRecovery<Body>(session: Session, path: string, input: 
   // The port may belong to another cluster on the same host.
   query.set('cluster', (await session.cluster.metadata([])).clusterId ?? '')
   const change = path === deletedPath ? {} : ({ method: 'POST', timeoutMs: RECOVERY_TIMEOUT_MS } as const)
-  return (await callAdminPort<Body>(session, { runsOn: 'any broker', url: `${path}?${query.toString()}`, ...change })).body
+  return (await callAdminPort<Body>(session, { runsOn: 'any broker', url: `${path}?${query.toString()}`, ...change }))
+    .body
 }

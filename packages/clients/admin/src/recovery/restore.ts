@@ -20,7 +20,10 @@ export const restoreCluster = operation({
     lastSeenMs: s.nullable(s.number("The time of that cluster's last heartbeat.")),
     topics: s.array(recoveredTopic),
     otherTopics: s.nullable(
-      s.object({ count: s.integer(), names: s.array(s.string(), 'May be truncated.') }, 'The topics that were not tiered. Null if unknown.')
+      s.object(
+        { count: s.integer(), names: s.array(s.string(), 'May be truncated.') },
+        'The topics that were not tiered. Null if unknown.'
+      )
     )
   }),
   run: (session, input) => callRecovery<RestoreReport>(session, restorePath, input)

@@ -35,7 +35,8 @@ export const undeleteTopic = operation({
   result: recoveredTopic,
   async run(session, { nameOrId, dryRun, acceptLoss }) {
     const topic = await callRecovery<RecoveredTopic>(session, undeletePath, { topics: [nameOrId], dryRun, acceptLoss })
-    if (topic.outcome === 'failed') throw new ConflictError(`topic ${topic.name} stays deleted. ${topic.remarks.join(' ')}`)
+    if (topic.outcome === 'failed')
+      throw new ConflictError(`topic ${topic.name} stays deleted. ${topic.remarks.join(' ')}`)
     return topic
   }
 })

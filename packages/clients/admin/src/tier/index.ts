@@ -5,7 +5,8 @@ export {
   type TierQuestion,
   tierReports,
   type TierReports,
-  tierSizes
+  tierSizes,
+  type TierState
 } from './tier-reports.ts'
 export { troubleText } from './tier-text.ts'
 export { causeAndTodo, type TierTrouble, tierTroubles } from './troubles.ts'

@@ -48,11 +48,15 @@ export const tierReportsSchema = s.object({
       tierEndOffset: s.integer('The first offset that is not in the bucket.'),
       logEndOffset: s.integer(),
       localBytes: s.integer(),
-      remote: s.optional(s.object({ objects: s.integer(), bytes: s.integer() }, 'Absent until the leader has listed the bucket.')),
+      remote: s.optional(
+        s.object({ objects: s.integer(), bytes: s.integer() }, 'Absent until the leader has listed the bucket.')
+      ),
       toUpload: s.object(
         {
           ...backlog,
-          hold: s.optional(s.oneOf(['due', 'uncommitted', 'copy-lag', 'copy-disabled'], 'Why the next segment is not uploaded yet.')),
+          hold: s.optional(
+            s.oneOf(['due', 'uncommitted', 'copy-lag', 'copy-disabled'], 'Why the next segment is not uploaded yet.')
+          ),
           sinceMs: s.optional(s.number())
         },
         'The closed segments that are not in the bucket yet.'
@@ -64,13 +68,23 @@ export const tierReportsSchema = s.object({
       ),
       uploadedMs: s.optional(s.number("The time of this leader's last upload.")),
       problems: s.array(
-        s.object({ activity: s.oneOf(['list', 'upload', 'delete', 'read']), cause: s.string(), message: s.string(), sinceMs: s.number() })
+        s.object({
+          activity: s.oneOf(['list', 'upload', 'delete', 'read']),
+          cause: s.string(),
+          message: s.string(),
+          sinceMs: s.number()
+        })
       )
     })
   ),
-  withoutBucket: s.array(s.object({ broker: s.integer(), message: s.string() }), 'The brokers that have not been able to use the bucket since they started.'),
+  withoutBucket: s.array(
+    s.object({ broker: s.integer(), message: s.string() }),
+    'The brokers that have not been able to use the bucket since they started.'
+  ),
   missing: s.array(s.string(), 'The reasons why partitions may be missing.')
 })
+
+export type TierState = s.Infer<typeof tierReportsSchema>
 
 export const describeTier = operation({
   name: 'tier describe',
@@ -100,8 +114,8 @@ export interface TierSizes {
   readonly toUploadBytes: number
 }
 
-export function tierSizes(reports: readonly TierReport[]): TierSizes {
-  const sum = (bytesOf: (report: TierReport) => number): number =>
+export function tierSizes(reports: TierState['partitions']): TierSizes {
+  const sum = (bytesOf: (report: TierState['partitions'][number]) => number): number =>
     reports.reduce((bytes, report) => bytes + bytesOf(report), 0)
   return {
     localBytes: sum(({ localBytes }) => localBytes),

@@ -14,9 +14,13 @@ export const alterTopic = operation({
   permission: { topic: 'Describe' },
   input: s.object({
     topic: s.name(),
-    partitions: s.optional(s.integer('The new total number of partitions. Requires Alter on the topic.', { min: 1, max: 1e6 })),
+    partitions: s.optional(
+      s.integer('The new total number of partitions. Requires Alter on the topic.', { min: 1, max: 1e6 })
+    ),
     config: s.optional(s.record(s.string(), 'The configs to set, by name. Requires AlterConfigs on the topic.')),
-    deleteConfig: s.optional(s.array(s.name(), 'The names of the configs to remove. Requires AlterConfigs on the topic.'))
+    deleteConfig: s.optional(
+      s.array(s.name(), 'The names of the configs to remove. Requires AlterConfigs on the topic.')
+    )
   }),
   result: s.object({
     topic: s.object({ name: s.string(), partitions: s.integer() }),
@@ -32,7 +36,11 @@ export const alterTopic = operation({
     if (changesConfigs) await applyConfigs(session, { kind: 'topic', name }, { set, unset })
     if (partitions !== undefined && partitions !== before) {
       await addPartitions(session, name, partitions)
-      session.audit?.({ operation: 'CreatePartitions', resource: `topic ${name}`, details: `from ${before} to ${partitions} partitions` })
+      session.audit?.({
+        operation: 'CreatePartitions',
+        resource: `topic ${name}`,
+        details: `from ${before} to ${partitions} partitions`
+      })
     }
     return { topic: { name, partitions: partitions ?? before }, partitionsBefore: before, set, unset }
   }

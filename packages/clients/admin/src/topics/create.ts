@@ -19,7 +19,10 @@ export const createTopic = operation({
       s.integer('The number of replicas. Default: default.replication.factor.', { min: 1, max: 1000 })
     ),
     assignments: s.optional(
-      s.array(s.object({ partition: s.id(), brokers: s.array(s.id()) }), 'The replicas of each partition, instead of the two counts.')
+      s.array(
+        s.object({ partition: s.id(), brokers: s.array(s.id()) }),
+        'The replicas of each partition, instead of the two counts.'
+      )
     ),
     config: s.optional(s.record(s.nullable(s.string()), 'Topic configs, by name.')),
     dryRun: s.optional(s.boolean('Only check whether the topic could be created.'))
@@ -45,7 +48,10 @@ export const createTopic = operation({
             name,
             numPartitions: input.partitions ?? -1,
             replicationFactor: input.replicationFactor ?? -1,
-            assignments: (input.assignments ?? []).map(({ partition, brokers }) => ({ partitionIndex: partition, brokerIds: brokers })),
+            assignments: (input.assignments ?? []).map(({ partition, brokers }) => ({
+              partitionIndex: partition,
+              brokerIds: brokers
+            })),
             configs: Object.entries(input.config ?? {}).map(([key, value]) => ({ name: key, value }))
           }
         ]

@@ -11,7 +11,10 @@ const result = s.object({
   ...topicStateFields,
   moves: s.array(moveProgress, 'The partitions that are being reassigned. Requires Describe on the cluster.'),
   configs: s.array(configEntry, 'The configs that are set on the topic.'),
-  tier: s.nullable({ ...tierReportsSchema, description: 'Null unless the topic is tiered. Requires Describe on the cluster.' })
+  tier: s.nullable({
+    ...tierReportsSchema,
+    description: 'Null unless the topic is tiered. Requires Describe on the cluster.'
+  })
 })
 
 export const describeTopic = operation({

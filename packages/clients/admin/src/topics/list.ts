@@ -24,24 +24,24 @@ export const listTopics = operation({
     omitted: s.integer('The number of internal topics that are not listed.')
   }),
   async run({ cluster }, { internal = false }) {
-  const { topics, moves } = await metadataWithMoves(cluster)
-  const listed = topics
-    .filter(({ name, isInternal }) => name !== null && (internal || !isInternal))
-    .map(({ name, topicId, isInternal, partitions }) => {
-      const replicas = partitions.map(({ partitionIndex, replicaNodes }) =>
-        requiredReplicas(replicaNodes, moves.get(partitionText({ topic: name!, partition: partitionIndex })))
-      )
-      return {
-        name: name!,
-        id: topicId,
-        internal: isInternal,
-        partitions: partitions.length,
-        replicationFactor: replicas[0] ?? 0,
-        underReplicated: partitions.filter(({ isrNodes }, index) => isrNodes.length < replicas[index]!).length,
-        offline: partitions.filter(({ leaderId }) => leaderId < 0).length
-      }
-    })
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const { topics, moves } = await metadataWithMoves(cluster)
+    const listed = topics
+      .filter(({ name, isInternal }) => name !== null && (internal || !isInternal))
+      .map(({ name, topicId, isInternal, partitions }) => {
+        const replicas = partitions.map(({ partitionIndex, replicaNodes }) =>
+          requiredReplicas(replicaNodes, moves.get(partitionText({ topic: name!, partition: partitionIndex })))
+        )
+        return {
+          name: name!,
+          id: topicId,
+          internal: isInternal,
+          partitions: partitions.length,
+          replicationFactor: replicas[0] ?? 0,
+          underReplicated: partitions.filter(({ isrNodes }, index) => isrNodes.length < replicas[index]!).length,
+          offline: partitions.filter(({ leaderId }) => leaderId < 0).length
+        }
+      })
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     return { topics: listed, omitted: topics.length - listed.length }
   }
 })

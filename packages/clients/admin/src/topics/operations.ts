@@ -7,4 +7,13 @@ import { describeTopic } from './describe.ts'
 import { listTopics } from './list.ts'
 import { trimTopic } from './trim.ts'
 
-export const operations: readonly Operation[] = [listTopics, createTopic, describeTopic, alterTopic, trimTopic, deleteTopic, listDeletedTopics, undeleteTopic]
+export const operations: readonly Operation[] = [
+  listTopics,
+  createTopic,
+  describeTopic,
+  alterTopic,
+  trimTopic,
+  deleteTopic,
+  listDeletedTopics,
+  undeleteTopic
+]

@@ -29,6 +29,7 @@ export const topicStateFields = {
 }
 
 export type TopicState = s.ObjectOf<typeof topicStateFields>
+export type PartitionState = TopicState['partitions'][number]
 
 /** Returns the topics with the state of their partitions. Throws a KafkaError if one of them does not exist. */
 export async function topicStates(cluster: Cluster, names: readonly string[]): Promise<TopicState[]> {

@@ -25,45 +25,59 @@ export const trimTopic = operation({
   permission: { topic: 'Delete' },
   input: s.object({
     topic: s.name(),
-    before: s.union([s.integer(undefined, { min: 0 }), s.oneOf(['latest'])], 'The first offset to keep. "latest" deletes all current records.'),
-    partition: s.optional(s.id('The only partition to trim. Required with an offset if the topic has several partitions.'))
+    before: s.union(
+      [s.integer(undefined, { min: 0 }), s.oneOf(['latest'])],
+      'The first offset to keep. "latest" deletes all current records.'
+    ),
+    partition: s.optional(
+      s.id('The only partition to trim. Required with an offset if the topic has several partitions.')
+    )
   }),
   result: s.object({
     topic: s.string(),
     partitions: s.array(s.object({ partition: s.integer(), start: s.nullable(s.integer('The new log start offset.')) }))
   }),
   async run({ cluster }, { topic, before, partition: only }) {
-  const { partitions: all } = await cluster.topic(topic)
-  const partitions = all
-    .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
-    .filter(({ partition }) => only === undefined || partition === only)
-    .toSorted((a, b) => a.partition - b.partition)
-  if (partitions.length === 0)
-    throw new KafkaError(`topic ${topic} has no partition ${only}; valid partitions are 0 to ${all.length - 1}`, { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
-  if (before !== 'latest' && partitions.length > 1)
-    throw new InvalidInputError('offsets differ between partitions: choose one partition, or trim before "latest"')
-  const offset = before === 'latest' ? HIGH_WATERMARK : before
-  const leaders = await leadersOf(cluster, partitions)
-  const starts = new Map<number, number>()
-  const failures = partitions
-    .filter((partition) => !leaders.has(partitionText(partition)))
-    .map((partition) => new KafkaError(`${partitionText(partition)} has no leader`))
+    const { partitions: all } = await cluster.topic(topic)
+    const partitions = all
+      .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
+      .filter(({ partition }) => only === undefined || partition === only)
+      .toSorted((a, b) => a.partition - b.partition)
+    if (partitions.length === 0)
+      throw new KafkaError(`topic ${topic} has no partition ${only}; valid partitions are 0 to ${all.length - 1}`, {
+        code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      })
+    if (before !== 'latest' && partitions.length > 1)
+      throw new InvalidInputError('offsets differ between partitions: choose one partition, or trim before "latest"')
+    const offset = before === 'latest' ? HIGH_WATERMARK : before
+    const leaders = await leadersOf(cluster, partitions)
+    const starts = new Map<number, number>()
+    const failures = partitions
+      .filter((partition) => !leaders.has(partitionText(partition)))
+      .map((partition) => new KafkaError(`${partitionText(partition)} has no leader`))
 
-  const trim = async (leader: number, led: readonly TopicPartition[]): Promise<void> => {
-    const connection = await cluster.broker(leader)
-    const requested = led.map(({ partition }) => ({ partitionIndex: partition, offset }))
-    const { topics } = await connection.request(
-      DeleteRecordsApi,
-      { topics: [{ name: topic, partitions: requested }], timeoutMs: DELETION_MS },
-      { extraMs: DELETION_MS }
-    )
-    for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap((each) => each.partitions)) {
-      if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
-      else failures.push(new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${answerText(errorCode)}`, { code: errorCode }))
+    const trim = async (leader: number, led: readonly TopicPartition[]): Promise<void> => {
+      const connection = await cluster.broker(leader)
+      const requested = led.map(({ partition }) => ({ partitionIndex: partition, offset }))
+      const { topics } = await connection.request(
+        DeleteRecordsApi,
+        { topics: [{ name: topic, partitions: requested }], timeoutMs: DELETION_MS },
+        { extraMs: DELETION_MS }
+      )
+      for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap((each) => each.partitions)) {
+        if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
+        else
+          failures.push(
+            new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${answerText(errorCode)}`, { code: errorCode })
+          )
+      }
     }
-  }
-  await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
-  if (failures.length > 0) throw new KafkaError(failures.map(({ message }) => message).join('; '), { code: failures[0]!.code })
-  return { topic, partitions: partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null })) }
+    await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
+    if (failures.length > 0)
+      throw new KafkaError(failures.map(({ message }) => message).join('; '), { code: failures[0]!.code })
+    return {
+      topic,
+      partitions: partitions.map(({ partition }) => ({ partition, start: starts.get(partition) ?? null }))
+    }
   }
 })

@@ -11,23 +11,25 @@ export const listUsers = operation({
   permission: { cluster: 'Describe' },
   input: s.object({}),
   result: s.object({
-    users: s.array(s.object({ user: s.string(), mechanisms: s.array(s.object({ name: s.string(), iterations: s.integer() })) }))
+    users: s.array(
+      s.object({ user: s.string(), mechanisms: s.array(s.object({ name: s.string(), iterations: s.integer() })) })
+    )
   }),
   async run({ cluster }) {
-  const connection = await cluster.any()
-  const { errorCode, errorMessage, results } = await connection.request(DescribeUserScramCredentialsApi, {
-    users: null
-  })
-  checked(errorCode, 'the users were not listed', errorMessage)
-  const users = results
-    .map(({ user, credentialInfos }) => ({
-      user,
-      mechanisms: credentialInfos.map(({ mechanism, iterations }) => ({
-        name: scramMechanismOf(mechanism) ?? String(mechanism),
-        iterations
+    const connection = await cluster.any()
+    const { errorCode, errorMessage, results } = await connection.request(DescribeUserScramCredentialsApi, {
+      users: null
+    })
+    checked(errorCode, 'the users were not listed', errorMessage)
+    const users = results
+      .map(({ user, credentialInfos }) => ({
+        user,
+        mechanisms: credentialInfos.map(({ mechanism, iterations }) => ({
+          name: scramMechanismOf(mechanism) ?? String(mechanism),
+          iterations
+        }))
       }))
-    }))
-    .sort((left, right) => (left.user < right.user ? -1 : 1))
+      .sort((left, right) => (left.user < right.user ? -1 : 1))
     return { users }
   }
 })

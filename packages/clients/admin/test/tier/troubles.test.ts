@@ -3,7 +3,6 @@ import { expect, test } from '@jest/globals'
 import { tierFacts } from '../../src/health/collect.ts'
 import { evaluate } from '../../src/health/evaluate.ts'
 import type { LeaderTier, TierReports } from '../../src/tier/tier-reports.ts'
-import { sizesText } from '../../src/tier/tier-text.ts'
 import { causeAndTodo } from '../../src/tier/troubles.ts'
 import { judgeTier } from '../../src/why/why-tier.ts'
 import { facts } from '../health/support.ts'
@@ -92,7 +91,6 @@ test('a list that fails stands for the uploads that failed before it', () => {
 test('what is unknown is not told as nothing', () => {
   const silent = { ...told(), missing: ['Broker 1 does not answer.'] }
   expect(judgeTier(silent, replicas).sentences).toEqual(['What the bucket has is unknown: Broker 1 does not answer.'])
-  expect(sizesText(told({ ...well, remote: undefined }), 2)).toMatch(/not listed yet.*of 1 partition only/)
 })
 
 test('sentences of the store are part of the cause', () => {

@@ -18,7 +18,7 @@ test('a user is not called removed when the credentials were not shown', async (
     return Promise.resolve({ address, served: new Map(), open: true, request, close() {} } as unknown as Connection)
   }
   const session: Partial<Session> = { cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial }) }
-  await expect(removeUser(session as Session, 'alice')).rejects.toThrow(
+  await expect(removeUser.run(session as Session, { user: 'alice' })).rejects.toThrow(
     'user alice was not removed: User:bob lacks a right'
   )
 })

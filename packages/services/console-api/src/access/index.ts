@@ -35,5 +35,5 @@ export const accessRoutes: readonly Route[] = [
     doc: 'Adds a user or replaces a password, and returns the new password.',
     right: toChange,
     handle: async (request) => json(await givePassword(request), { headers: { 'cache-control': 'no-store' } })
-  },
+  }
 ]

@@ -15,7 +15,10 @@ const ofNewUsers = [
 export async function givePassword(request: HttpRequest): Promise<PasswordAnswer> {
   const { session, caller } = request
   caller.require(rights.cluster.alter)
-  const { name, replace = false } = await bodyOf(request, s.object({ name: s.name(), replace: s.optional(s.boolean()) }))
+  const { name, replace = false } = await bodyOf(
+    request,
+    s.object({ name: s.name(), replace: s.optional(s.boolean()) })
+  )
   const known = (await listUsers.run(session, {})).users.find(({ user }) => user === name)
   if (replace !== (known !== undefined)) {
     throw known === undefined

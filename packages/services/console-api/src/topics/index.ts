@@ -57,5 +57,5 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     doc: 'Explains the state of a partition, as `gregor why` does.',
     right: 'Describe and DescribeConfigs on the topic, Describe on the cluster',
     handle: async (request) => json(await explain(request))
-  },
+  }
 ]

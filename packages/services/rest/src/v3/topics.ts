@@ -1,5 +1,5 @@
 import { alterTopic, createTopic, deleteTopic } from '@gregor/admin/topics'
-import { type Answer, type HttpRequest, json, RETRY_TIMEOUT_MS, rights, type Route } from '@gregor/http'
+import { type Answer, type HttpRequest, json, rights, type Route } from '@gregor/http'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
 import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
@@ -95,7 +95,10 @@ const newTopicOf = (body: Fields) => ({
     brokers: assignment.list('broker_ids', (item, at) => item.integer(at)) ?? assignment.missing('broker_ids')
   })),
   config: Object.fromEntries(
-    (body.objects('configs') ?? []).map((config) => [config.name('name') ?? config.missing('name'), config.name('value') ?? null])
+    (body.objects('configs') ?? []).map((config) => [
+      config.name('name') ?? config.missing('name'),
+      config.name('value') ?? null
+    ])
   )
 })
 

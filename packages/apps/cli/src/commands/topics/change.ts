@@ -32,7 +32,8 @@ export async function remove(session: Session, names: readonly string[]): Promis
   const json = await deleteTopics(session, names)
   const { topics = [], forMs = 0 } = json.undeletable ?? {}
   const hints = topics.map(
-    (name) => `For ${duration(forMs)}, \`gregor topics undelete ${name}\` can restore the records that are in the bucket.`
+    (name) =>
+      `For ${duration(forMs)}, \`gregor topics undelete ${name}\` can restore the records that are in the bucket.`
   )
   return { json, text: [`deleted: ${json.deleted.join(', ')}`, ...hints].join('\n') }
 }

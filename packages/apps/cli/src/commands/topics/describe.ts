@@ -1,7 +1,7 @@
 import type { Report, ResultOf, Session } from '@gregor/admin'
 import { list, printable, table } from '@gregor/admin/format/table'
 import { moveText, requiredReplicas } from '@gregor/admin/moves'
-import { type TierReports, tierSizes } from '@gregor/admin/tier'
+import { type TierState, tierSizes } from '@gregor/admin/tier'
 import { type describeTopic, describeTopics } from '@gregor/admin/topics'
 import { count, sizeText } from '@gregor/base/format'
 
@@ -33,7 +33,7 @@ ${table(
 )}${moves}`
 }
 
-function sizesText({ partitions, missing }: TierReports, partitionCount: number): string {
+export function sizesText({ partitions, missing }: TierState, partitionCount: number): string {
   const why = missing[0] ?? 'a partition has no leader'
   if (partitions.length === 0) return `sizes are unknown: ${why}`
   const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)

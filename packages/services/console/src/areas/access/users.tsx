@@ -11,6 +11,7 @@ import {
   DialogButton,
   Empty,
   notify,
+  path,
   plural,
   SearchedTable,
   Text,

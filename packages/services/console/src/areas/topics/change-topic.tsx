@@ -100,7 +100,10 @@ export function DeleteRecords({
   const isValid = before === '' || (/^\d+$/.test(before) && BigInt(before) <= BigInt(chosen?.end ?? 0))
   const bounds = chosen && `An offset from ${chosen.start ?? 0} to ${chosen.end ?? 'its end'}.`
   async function trim(): Promise<void> {
-    await api.post(path`/admin/v1/topics/${name}/trim`, { partition: chosen?.partition, before: before === '' ? 'latest' : Number(before) })
+    await api.post(path`/admin/v1/topics/${name}/trim`, {
+      partition: chosen?.partition,
+      before: before === '' ? 'latest' : Number(before)
+    })
     notify(`Deleted records of ${name}.`)
   }
   return (

@@ -43,7 +43,11 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
   const [config, setConfig] = useState('')
   const name = typed.trim()
   const [key = '', value] = config.split('=')
-  const settings = { partitions: countOf(partitions), replicationFactor: countOf(replicas), config: config ? { [key]: value } : {} }
+  const settings = {
+    partitions: countOf(partitions),
+    replicationFactor: countOf(replicas),
+    config: config ? { [key]: value } : {}
+  }
   const options = Object.entries({ '--partitions': partitions, '--replication-factor': replicas, '--config': config })
   return (
     <ActDialog

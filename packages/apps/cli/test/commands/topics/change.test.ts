@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import type { DeleteRecordsRequest, DeleteRecordsResponse } from '@gregor/protocol/messages/delete-records'
-import type { Address } from '../../../client/src/address.ts'
-import { Cluster } from '../../../client/src/cluster.ts'
-import type { Connection } from '../../../client/src/connection.ts'
-import { trimTopic, type TrimTopicOptions } from '../../src/topics/trim.ts'
-import type { Session } from '../../src/session.ts'
+import type { Session } from '@gregor/admin'
+import { type Address, Cluster, type Connection } from '@gregor/client'
+import { trim as trimTopic } from '../../../src/commands/topics/change.ts'
 
 /** Records of each partition of the topic `orders`, and who leads it. */
 const partitions = [
@@ -48,7 +46,8 @@ function fakeCluster() {
     return Promise.resolve(connection as unknown as Connection)
   }
   const cluster = new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial })
-  const trim = (options: TrimTopicOptions) => trimTopic({ cluster } as Session, 'orders', options)
+  const trim = (options: { before: number | 'latest'; partition?: number }) =>
+    trimTopic({ cluster } as Session, { topic: 'orders', ...options })
   return { asked, trim }
 }
 
@@ -84,8 +83,10 @@ describe('gregor topics trim', () => {
 
   test('says what it cannot do', async () => {
     const { asked, trim } = fakeCluster()
-    await expect(trim({ before: 7 })).rejects.toThrow('offsets differ between partitions: name one with --partition')
-    await expect(trim({ before: 7, partition: 3 })).rejects.toThrow('topic orders has no partition 3; it has 3, from 0')
+    await expect(trim({ before: 7 })).rejects.toThrow('offsets differ between partitions: choose one partition')
+    await expect(trim({ before: 7, partition: 3 })).rejects.toThrow(
+      'topic orders has no partition 3; valid partitions are 0 to 2'
+    )
     expect(asked).toEqual({ 1: [], 2: [] })
     await expect(trim({ before: 11, partition: 0 })).rejects.toThrow(
       /^orders-0 was not trimmed: .*\(OFFSET_OUT_OF_RANGE\)$/

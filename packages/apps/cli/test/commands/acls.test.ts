@@ -3,12 +3,14 @@ import { type Acl, aclFilterOf, matchesAcl } from '@gregor/metadata/acls'
 import type { CreateAclsRequest } from '@gregor/protocol/messages/create-acls'
 import type { DeleteAclsRequest } from '@gregor/protocol/messages/delete-acls'
 import type { DescribeAclsRequest } from '@gregor/protocol/messages/describe-acls'
-import { Cluster } from '../../../client/src/cluster.ts'
-import type { Connection } from '../../../client/src/connection.ts'
-import { addAcls, removeAcls } from '../../src/acls/alter.ts'
-import { checkAccess } from '../../src/acls/check.ts'
-import { listAcls } from '../../src/acls/list.ts'
-import type { Session } from '../../src/session.ts'
+import type { Session } from '@gregor/admin'
+import { Cluster, type Connection } from '@gregor/client'
+import {
+  add as addAcls,
+  check as checkAccess,
+  list as listAcls,
+  remove as removeAcls
+} from '../../src/commands/acls.ts'
 
 /** A broker that keeps ACLs; without an authorizer it refuses them. */
 function fakeSession({ authorizer = true, superUsers = '' } = {}): Session {
@@ -71,7 +73,7 @@ describe('gregor acls', () => {
       ]
     })
     expect((await listAcls(session, { principal: 'alice' })).text).toMatch(
-      /^topic orders +names that begin so +User:alice +Allow +Write +any$/m
+      /^topic orders +prefixed +User:alice +Allow +Write +any$/m
     )
     expect((await listAcls(session, { principal: 'bob' })).json).toEqual({ authorizer: true, acls: [] })
     expect((await removeAcls(session, 'alice', ['Write'], { ...onOrders, prefix: true })).text).toContain('removed:')
